@@ -18,7 +18,7 @@ export { HostCluster } from "./cluster/hosts/host-cluster";
 export { HostClusterProps } from "./cluster/hosts/host-cluster-props";
 export { MesosClusterAttributes } from "./cluster/imported/imported-cluster";
 export { ClusterReferenceOptions, ProjectReferenceOptions } from "./cluster/imported/reference-options";
-export { LauncherOptions } from "./deployment/launcher-props";
+export { LauncherOptions } from "./deployment/task-registry-props";
 export { IMesosCluster } from "./workloads/i-mesos-cluster";
 export { MesosCluster } from "./cluster/aws/mesos-cluster";
 export { MesosClusterOptions, MesosClusterProps } from "./cluster/aws/cluster-props";

@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import { type Backend, keepRecordedBackend } from "../../lib/private/recorded-backend";
+import { type Backend, reconcileRecordedBackend } from "../../lib/private/recorded-backend";
 
-describe("keepRecordedBackend", () => {
+describe("reconcileRecordedBackend", () => {
   let directory: string;
   let project: string;
   const stack = () => join(project, "cdktf.out/stacks/mesos");
@@ -25,7 +25,7 @@ describe("keepRecordedBackend", () => {
 
   /** The backend recorded by a synth with these settings. */
   function keep(backend: Backend): object {
-    keepRecordedBackend(stack(), backend);
+    reconcileRecordedBackend(stack(), backend);
     return JSON.parse(readFileSync(record(), "utf8")) as object;
   }
 
@@ -86,11 +86,11 @@ describe("keepRecordedBackend", () => {
   });
 
   it("writes nothing where Terraform has not been initialized, or its record is broken", () => {
-    keepRecordedBackend(stack(), local);
+    reconcileRecordedBackend(stack(), local);
     expect(() => readFileSync(record())).toThrow("ENOENT");
 
     writeFileSync(record(), "{");
-    keepRecordedBackend(stack(), local);
+    reconcileRecordedBackend(stack(), local);
     expect(readFileSync(record(), "utf8")).toBe("{");
   });
 });

@@ -12,7 +12,7 @@ import { type IMesosCluster, MesosTask, TaskSecret } from "../../lib";
 import { SockShopStack, StateLocation } from "../../lib/app/index";
 import { readSettings } from "../../lib/app/settings/read-settings";
 import { networksIn } from "../../lib/app/variables/cidr-conditions";
-import { stepInput } from "../../client/stacks/template";
+import { provisionerInput } from "../../client/stacks/template";
 import { appStacks } from "../support/app";
 import { ROUTED_SHOP } from "../../development/package/declare-services";
 import { allResources, type Block, configurationOf, resourcesOf } from "../support/template";
@@ -493,7 +493,7 @@ describe("the stack sock-shop", () => {
   it("waits for machines and services as long as its variables say", () => {
     const resources: Block[] = resourcesOf(sockShop, NullResource);
     const starts = resources.filter((one) =>
-      JSON.stringify(stepInput(one, "install-service")?.limitSec)?.includes("var.task_timeout_sec"),
+      JSON.stringify(provisionerInput(one, "install-service")?.limitSec)?.includes("var.task_timeout_sec"),
     );
 
     expect(new Set(JSON.stringify(resources).match(/"timeout":"[^"]*"/g))).toEqual(

@@ -3,7 +3,7 @@ import { TerraformStack } from "cdktf";
 import { ClusterAccess, HostCluster, MesosTask, Protection } from "../../lib";
 import { Roles } from "../../cli/deploy/progress/roles";
 import { type Cluster, clustersOf } from "../../cli/inspect/clusters";
-import { answersOf, taskLines } from "../../cli/inspect/reach";
+import { resultsFromTask, taskLines } from "../../cli/inspect/reach";
 import { allResourcesOf, type Template } from "../../client/stacks/template";
 import { testApp } from "../support/stacks";
 
@@ -36,7 +36,8 @@ describe("the stack of one server", () => {
   });
 
   it.each(["open", "admin"])("has reach report the master's ports as closed to the task %s", (task) => {
-    const ask = (port?: number) => answersOf(cluster, task, { name: "machines", protocol: "tcp", port })[0];
+    const ask = (port?: number) =>
+      resultsFromTask(cluster, task, { name: "machines", protocol: "tcp", port })[0];
 
     expect([5050, 2181, 5051].map((port) => ask(port)?.outcome)).toEqual(["dropped", "dropped", "allowed"]);
     expect(ask()?.lines[1]).toContain("closed to all tasks: tcp 2181, 2888, 3888, 5050, 5052");

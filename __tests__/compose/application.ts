@@ -2,7 +2,7 @@ import { join, relative } from "node:path";
 import type { TerraformStack } from "cdktf";
 import { ComposeApplication, type ComposeApplicationProps } from "../../lib";
 import { inspectCompose, type Inspection } from "../../lib/compose/inspection";
-import { Launcher } from "../../lib/deployment/launcher";
+import { TaskRegistry } from "../../lib/deployment/task-registry";
 import type { TaskSettings } from "../../lib/task/properties/task-rules";
 import { testCluster, testStack } from "../support/stacks";
 import { withKnownImages } from "./known-images";
@@ -26,7 +26,7 @@ export function declare(yaml: string, files: Files = {}, props: Props = {}): Dec
   const application = withKnownImages(
     () => new ComposeApplication(stack, "Blog", { cluster, files: [folder], ...props }),
   );
-  const { specs } = Launcher.of(cluster);
+  const { specs } = TaskRegistry.of(cluster);
   return {
     stack,
     application,

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { Testing } from "cdktf";
 import { ComposeApplication } from "../../lib";
-import { Launcher } from "../../lib/deployment/launcher";
+import { TaskRegistry } from "../../lib/deployment/task-registry";
 import { testCluster, testStack } from "../support/stacks";
 
 const FOLDER = join(__dirname, "cases");
@@ -35,7 +35,7 @@ it.each(Object.keys(CASES))("%s gives the right tasks, and shows no secret", (na
     router: { cidrs: ["0.0.0.0/0"] },
   });
   new ComposeApplication(stack, "App", { cluster, files: [join(FOLDER, name)] });
-  const tasks = Launcher.of(cluster).specs.map((spec) => ({
+  const tasks = TaskRegistry.of(cluster).specs.map((spec) => ({
     ...spec,
     writable: spec.volumes.filter(({ readOnly }) => !readOnly).map(({ path }) => path),
   }));

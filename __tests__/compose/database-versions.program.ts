@@ -1,6 +1,6 @@
 import { summarize } from "../../cli/deploy/summary";
 import { checkPulledDatabases } from "../../cli/deploy/pulled-databases";
-import { refuseLostData } from "../../cli/deploy/kept-data";
+import { refuseLostData } from "../../cli/deploy/data-guard";
 import { plannedCommits } from "../../cli/deploy/planned-commits";
 import { resourcesOf } from "../../cli/deploy/summary/changes";
 import { type ComposeApplicationProps, MesosTask, type MesosTaskProps, TaskImage } from "../../lib";

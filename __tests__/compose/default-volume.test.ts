@@ -3,7 +3,7 @@ import { HostCluster, type IMesosCluster } from "../../lib";
 import { volumeOf } from "../../lib/compose/default-volume";
 import { testCluster, testStack } from "../support/stacks";
 
-const PLAN = { applicationName: "blog", keepsData: true };
+const PLAN = { applicationName: "blog", storesData: true };
 
 const onAws = (stack: TerraformStack) => testCluster(stack, { mastersRunTasks: true, agentCount: 2 });
 const onHosts =

@@ -87,7 +87,7 @@ it("reads the version of PostgreSQL in the digests of a pull", async () => {
   );
   const images = digests.map((digest) => `${server.host}/org/app:latest@${digest}`);
   const file = join(__dirname, "../../cli/deploy/pulled-databases.ts");
-  const script = "JSON.stringify(require(process.argv[1]).askForMajors(process.argv.slice(2)))";
+  const script = "JSON.stringify(require(process.argv[1]).fetchMajors(process.argv.slice(2)))";
 
   const args = ["--require", "tsx/cjs", "--print", script, file, ...images];
   const { stdout } = await promisify(execFile)(process.execPath, args, { env: { PATH: process.env.PATH } });

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { RootConstruct } from "constructs";
 import { ImageCatalog, RECORD_FILE } from "../../lib/task/images/lookup/image-catalog";
 import { fullName, parseImageName } from "../../lib/contracts/image-name";
-import { askRegistry } from "../../lib/contracts/lookup/registry";
-import type { Answer, Request } from "../../lib/contracts/lookup/requests";
+import { fetchConfiguration } from "../../lib/contracts/lookup/registry";
+import type { RegistryResponse, Request } from "../../lib/contracts/lookup/requests";
 import { givenImagesContext } from "../../simulation/mesos/registry/image-configs";
 import { writeProject } from "./projects";
 
@@ -21,9 +21,9 @@ function read(record?: string, context: object = {}, CDKTF_MESOS_IMAGE_LOOKUP = 
 }
 
 /** Plays the answers of a registry, without any connection. */
-function play(name: string, ...answers: Partial<Answer>[]) {
+function play(name: string, ...answers: Partial<RegistryResponse>[]) {
   const login = jest.fn(() => "bWU=");
-  const dialogue = askRegistry(parseImageName(name), login);
+  const dialogue = fetchConfiguration(parseImageName(name), login);
   const steps = [
     dialogue.next(),
     ...answers.map((one) => dialogue.next({ status: 200, challenge: "", body: "", ...one })),
@@ -80,7 +80,7 @@ describe("the lookup of images", () => {
       ...[{ status: 401 }, { status: 401, url, challenge }, { status: 401 }],
       ...[{ token: "t" }, { config: { digest: DIGEST } }].map((one) => ({ body: JSON.stringify(one) })),
     ];
-    const dialogue = askRegistry(parseImageName("a.example/app:1"), (registry) => `of-${registry}`);
+    const dialogue = fetchConfiguration(parseImageName("a.example/app:1"), (registry) => `of-${registry}`);
     dialogue.next();
     const requests = answers.map(
       (one) => dialogue.next({ status: 200, challenge: "", body: "", ...one }).value as Request,
@@ -96,7 +96,7 @@ describe("the lookup of images", () => {
   });
 
   it("asks over IPv4 after a rate limit, and reports the limit on a computer without IPv4", () => {
-    const dialogue = askRegistry(parseImageName("app"), () => undefined);
+    const dialogue = fetchConfiguration(parseImageName("app"), () => undefined);
     const limit = { status: 429, challenge: "", body: "" };
     dialogue.next();
 

@@ -2,9 +2,9 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { LocalBackend, TerraformResource, TerraformStack } from "cdktf";
-import type { AskAll } from "../../client/cluster/data-guard";
+import type { QueryAll } from "../../client/cluster/data-guard";
 import { ComposeApplication, type ComposeApplicationProps, HostCluster } from "../../lib";
-import { lostData, refuseLostData } from "../../cli/deploy/kept-data";
+import { lostData, refuseLostData } from "../../cli/deploy/data-guard";
 import { changesOf } from "../../cli/deploy/summary/changes";
 import { movedFolders } from "../../cli/deploy/summary/data-records";
 import { readStack } from "../../client/stacks/stack-files";
@@ -102,7 +102,7 @@ describeTerraform("a live Compose application", () => {
           earlier,
           () =>
             (async (request: string) =>
-              request === "declarations" ? [[{ name: "blog-db", spec, isJob }]] : []) as AskAll,
+              request === "declarations" ? [[{ name: "blog-db", spec, isJob }]] : []) as QueryAll,
         );
       const store = {
         path: "/.image-volumes",

@@ -4,7 +4,7 @@ import { variablesIn, readApplication } from "../../lib/compose/application-file
 import { dataLosses, lossText, type ServiceData } from "../../lib/contracts/data-losses";
 import { DataRecord } from "../../lib/workloads/image-volumes/data-record";
 import { Findings } from "../../lib/compose/reading/findings";
-import { Launcher } from "../../lib/deployment/launcher";
+import { TaskRegistry } from "../../lib/deployment/task-registry";
 import { TerraformData } from "../../lib/private/terraform-data";
 import { allResourcesOf, type Template } from "../../client/stacks/template";
 import type { ReplicaStatus } from "../../client/cluster/replicas";
@@ -232,7 +232,9 @@ describe("dataFolders", () => {
     function folderOf(name: string, dataFolders: Record<string, string>, subpath?: string) {
       const mount = { type: "volume", source: "new", target: "/d", volume: { subpath } };
       const blog = declared(`  db: ${JSON.stringify({ image: PLAIN, volumes: [mount] })}`, { dataFolders });
-      const { policies } = blog.stack.node.findAll().find((one) => one instanceof Launcher) as Launcher;
+      const { policies } = blog.stack.node
+        .findAll()
+        .find((one) => one instanceof TaskRegistry) as TaskRegistry;
       const volumes = blog.spec("db").volumes.map((one) => ({ ...one, name: "blog-data" }));
       const replica: Partial<ReplicaStatus> = { service: "blog-db", volumes };
       const declarations = new Map([["blog-db", { policy: policies.of("blog-db") } as Declaration]]);

@@ -3,7 +3,7 @@ import { inputsIn } from "../support/step-inputs";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type ComposeServiceOptions, HealthCheck, MesosJob, MesosTask, UpdateStrategy } from "../../lib";
-import { Launcher } from "../../lib/deployment/launcher";
+import { TaskRegistry } from "../../lib/deployment/task-registry";
 import type { CompleteTask, TaskSettings } from "../../lib/task/properties/task-rules";
 import { testCluster, testStack } from "../support/stacks";
 import { declare, type Declared, web } from "./application";
@@ -34,7 +34,7 @@ describe("a check", () => {
     const cluster = testCluster(stack, { router: { cidrs: [] } });
     new MesosTask(stack, "Web", { cluster, taskName: "web", image: "web:1", ...ROUTED });
 
-    expect(Launcher.of(cluster).specs[0]?.healthCheck?._spec()).toMatchObject({
+    expect(TaskRegistry.of(cluster).specs[0]?.healthCheck?._spec()).toMatchObject({
       consecutiveFailures: undefined,
     });
   });

@@ -10,7 +10,7 @@ import {
 } from "../../lib";
 import { applicationPlan } from "../../lib/compose/application-plan";
 import { portList, portSummary } from "../../lib/compose/ports/summary";
-import { Launcher } from "../../lib/deployment/launcher";
+import { TaskRegistry } from "../../lib/deployment/task-registry";
 import { forwardings } from "../../lib/task/properties/published-port";
 import { servingClusters } from "../../cli/deploy/progress/urls";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
@@ -37,7 +37,7 @@ function onHosts(folder: string, props: Partial<ComposeApplicationProps> = {}, a
     router: { cidrs },
   });
   new ComposeApplication(stack, "App", { cluster, files: [folder], portCidrs: MINE, ...props });
-  const { specs } = Launcher.of(cluster);
+  const { specs } = TaskRegistry.of(cluster);
   const ports = specs.flatMap((spec) => forwardings(spec));
   const messages = stack.node.findAll().flatMap(({ node }) => node.metadata.map(({ data }) => String(data)));
   const open = ports.map(({ port, taskPort, protocol }) => `${port}:${taskPort}/${protocol}`).join(" ");
@@ -104,7 +104,7 @@ describe("portCidrs", () => {
       const files = [project('image: a, ports: ["81:80"]')];
       new ComposeApplication(environment.stack, "App", { cluster, files, portCidrs: MINE });
 
-      expect(Launcher.of(cluster).specs.map((spec) => forwardings(spec))).toEqual([[]]);
+      expect(TaskRegistry.of(cluster).specs.map((spec) => forwardings(spec))).toEqual([[]]);
       expect(warningsOf(environment.stack).join()).toContain(
         "port 81 stays closed, because staging shares its cluster",
       );

@@ -8,7 +8,7 @@ import {
   MesosCluster,
   Protection,
 } from "../../lib";
-import { Launcher } from "../../lib/deployment/launcher";
+import { TaskRegistry } from "../../lib/deployment/task-registry";
 import { testStack } from "../support/stacks";
 import { declare, inspect, web } from "./application";
 import { withKnownImages } from "./known-images";
@@ -23,7 +23,7 @@ services:
 networks: { front: {}, back: { internal: true }, default: { internal: true } }`;
 
 function offline(props: Partial<ComposeApplicationProps> = {}): string[] {
-  const { specs, policies } = Launcher.of(
+  const { specs, policies } = TaskRegistry.of(
     declare(INTERNAL, {}, props).stack.node.findChild("Cluster") as MesosCluster,
   );
   return specs.map(({ taskName }) => taskName).filter((name) => policies.of(name)?.isOffline);

@@ -15,7 +15,7 @@ import {
   TaskFile,
   TaskImage,
 } from "../../lib";
-import { Launcher } from "../../lib/deployment/launcher";
+import { TaskRegistry } from "../../lib/deployment/task-registry";
 import { VolumeUpload } from "../../lib/task/volumes/uploads/volume-upload";
 import { withKnownImages } from "./known-images";
 import { type Files, writeProject } from "./projects";
@@ -75,7 +75,8 @@ function sent(...args: Parameters<typeof declare>) {
   const entries = (volume ? VolumeUpload.into(volume) : []).flatMap((upload) => upload.entries);
   const inVolume = (form: RegExp) =>
     entries.filter(({ content }) => form.test(content)).map(({ path }) => path.replace("folders/", ""));
-  const task = (name: string) => Launcher.of(cluster).specs.find(({ taskName }) => taskName.endsWith(name));
+  const task = (name: string) =>
+    TaskRegistry.of(cluster).specs.find(({ taskName }) => taskName.endsWith(name));
   return {
     uploaded: inVolume(/^file:[1-9]/),
     emptied: inVolume(/^file:0/),

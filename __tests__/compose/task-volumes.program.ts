@@ -14,7 +14,7 @@ import {
 } from "../../lib";
 import { dataLosses, lossText, type ServiceData } from "../../lib/contracts/data-losses";
 import type { OneOffRequest } from "../../machines/protocol/one-off-format";
-import { Launcher } from "../../lib/deployment/launcher";
+import { TaskRegistry } from "../../lib/deployment/task-registry";
 import type { TaskSettings } from "../../lib/task/properties/task-rules";
 import { DataRecord } from "../../lib/workloads/image-volumes/data-record";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
@@ -41,7 +41,7 @@ function declared(given: Given = {}, clusterOf: (stack: Stack) => IMesosCluster 
   const cluster = clusterOf(stack);
   const props = typeof given === "function" ? given(cluster as MesosCluster) : given;
   withKnownImages(() => new MesosTask(stack, "Db", { cluster, taskName: "db", image: IMAGE, ...props }));
-  const spec = Launcher.of(cluster).specs[0] as TaskSettings;
+  const spec = TaskRegistry.of(cluster).specs[0] as TaskSettings;
   const mounts = spec.volumes.map(
     ({ volume, subPath = "", path }) => `${volume.volumeName}/${subPath} at ${path}`,
   );
@@ -64,7 +64,7 @@ const withVolume =
   });
 
 function recordOf(cluster: IMesosCluster): ServiceData[] {
-  return [...DataRecord.of(Launcher.of(cluster)).services.values()];
+  return [...DataRecord.of(TaskRegistry.of(cluster)).services.values()];
 }
 
 describe("a task whose image has a VOLUME", () => {

@@ -4,10 +4,10 @@ import { type Change, resourcesOf } from "../../cli/deploy/summary/changes";
 import { tasksOf } from "../../cli/deploy/summary/tasks";
 import {
   allResourcesOf,
-  allStepsOf,
+  allLocalProvisionersOf,
   metadataOf,
   provisionersIn,
-  stepInput,
+  provisionerInput,
   type Template,
 } from "../../client/stacks/template";
 import { declare } from "../compose/application";
@@ -35,7 +35,7 @@ function entriesOf(template: Template, key: keyof ResourceMetadata): object {
 describe("the metadata of resources", () => {
   it("has what the provisioners use", () => {
     const values = (key: keyof ResourceMetadata) => Object.values(entriesOf(current, key));
-    const inputs = allStepsOf(current).map(({ input }) => input);
+    const inputs = allLocalProvisionersOf(current).map(({ input }) => input);
     const [folder] = values("uploadFolder");
 
     expect(values("uploadFolder")).toHaveLength(1);
@@ -77,7 +77,7 @@ describe("the metadata of resources", () => {
       .flatMap((block) => provisionersIn(block, "file"))
       .find(({ destination }) => String(destination).endsWith("/amendments"));
     expect([...needed].filter((one) => one.includes("_Images_"))).toEqual([expect.stringContaining("web")]);
-    expect(blocks.flatMap((block) => stepInput(block, "try-builds")?.builds ?? [])).toMatchObject([
+    expect(blocks.flatMap((block) => provisionerInput(block, "try-builds")?.builds ?? [])).toMatchObject([
       { name: "blog-web" },
     ]);
     expect(String(amendments?.content).match(/^\S+/gm)).toEqual(["blog-web", "blog-worker"]);

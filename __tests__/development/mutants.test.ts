@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { RULE_FILES } from "../../development/mutants/rule-files";
 import type { Mutant } from "../../development/mutants/stryker";
-import { type Verdict, verdictOf } from "../../development/mutants/verdict";
+import { type MutationResult, evaluateMutants } from "../../development/mutants/result";
 
 const location = { start: { line: 2, column: 5 }, end: { line: 2, column: 10 } };
 const mutant = (status: string, statusReason?: string): Mutant => ({
@@ -12,9 +12,9 @@ const mutant = (status: string, statusReason?: string): Mutant => ({
   location,
 });
 
-function verdict(killed: number, others: Mutant[], isCritical?: true): Verdict {
+function verdict(killed: number, others: Mutant[], isCritical?: true): MutationResult {
   const mutants = [...Array<Mutant>(killed).fill(mutant("Killed")), ...others];
-  return verdictOf({ file: "rules.ts", test: "", isCritical }, "\nif (a > b) end();\n", mutants);
+  return evaluateMutants({ file: "rules.ts", test: "", isCritical }, "\nif (a > b) end();\n", mutants);
 }
 
 describe("the mutants of a file", () => {

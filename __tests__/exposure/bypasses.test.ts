@@ -11,7 +11,7 @@ import {
 import type { Way } from "../../lib/contracts/exposure";
 import { bypassProblems } from "../../lib/task/exposure/exposure-checks";
 import { waysTo } from "../../lib/task/exposure/ways";
-import { Launcher } from "../../lib/deployment/launcher";
+import { TaskRegistry } from "../../lib/deployment/task-registry";
 import { titleOf } from "../../lib/task/properties/task-route";
 import { orderedRoutes, parseServices } from "../../machines/runtime/router/routes";
 import { withKnownImages } from "../compose/known-images";
@@ -450,5 +450,5 @@ test("a published port has the visitors of a load balancer in front of it", () =
     publishedPorts: [{ port, cidrs: ["10.0.0.0/16"] }],
   });
   new LoadBalancer(stack, "Balancer", { cluster, port, cidrs: EVERYONE });
-  expect(Launcher.of(cluster).exposure.ways.map((way) => admits(way, "192.0.2.9"))).toEqual([true]);
+  expect(TaskRegistry.of(cluster).exposure.ways.map((way) => admits(way, "192.0.2.9"))).toEqual([true]);
 });

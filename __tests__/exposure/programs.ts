@@ -16,7 +16,7 @@ import {
 import { NAMED_VARIABLE } from "../../lib/contracts/environment-format";
 import type { Way } from "../../lib/contracts/exposure";
 import type { Routing } from "../../lib/contracts/task-spec";
-import { Launcher } from "../../lib/deployment/launcher";
+import { TaskRegistry } from "../../lib/deployment/task-registry";
 import type { TaskSettings } from "../../lib/task/properties/task-rules";
 import { withKnownImages } from "../compose/known-images";
 import { type Files, writeProject } from "../compose/projects";
@@ -57,7 +57,7 @@ export function synthesize(program: Program, environment = "production"): Synthe
     const ways = clusterSummaries(template).flatMap(([, summary]) => summary.ways);
     const installed = [...metadataOf(template).values()].flatMap(({ installs }) => installs ?? []);
     const routing = Object.fromEntries(installed.map(({ name, spec }) => [name, specIn(spec, {})?.routing]));
-    return { template, ways, routing, specs: Launcher.of(cluster).specs };
+    return { template, ways, routing, specs: TaskRegistry.of(cluster).specs };
   } finally {
     Reflect.deleteProperty(process.env, NAMED_VARIABLE);
   }

@@ -2,7 +2,7 @@ import { gunzipSync } from "node:zlib";
 
 import type { TerraformStack } from "cdktf";
 
-import { STEP_VARIABLE } from "../../lib/contracts/provisioner-format";
+import { PROVISIONER_VARIABLE } from "../../lib/contracts/provisioner-format";
 import { configurationOf } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
 
@@ -61,13 +61,17 @@ function said(value: unknown, read = saidByText): unknown {
 
 /** Joins the variables over which the input of a step is spread. */
 function withWholeStep(value: object): object {
-  const parts = Object.entries(value).filter(([name]) => name.startsWith(`${STEP_VARIABLE}_PART_`));
+  const parts = Object.entries(value).filter(([name]) => name.startsWith(`${PROVISIONER_VARIABLE}_PART_`));
   if (parts.length === 0) return value;
   const whole = [
-    (value as Record<string, string>)[STEP_VARIABLE],
+    (value as Record<string, string>)[PROVISIONER_VARIABLE],
     ...parts.map(([, part]) => part as string),
   ].join("");
-  return { ...value, ...Object.fromEntries(parts.map(([name]) => [name, ""])), [STEP_VARIABLE]: whole };
+  return {
+    ...value,
+    ...Object.fromEntries(parts.map(([name]) => [name, ""])),
+    [PROVISIONER_VARIABLE]: whole,
+  };
 }
 
 /** The record of a task's spec has hashes in place of the texts that may be secret. It must still be JSON without a template. */

@@ -6,7 +6,7 @@ import { userDataFiles } from "../../client/stacks/user-data";
 import { allResources, type Block } from "../support/template";
 import { type Case, stackWith } from "./cases";
 import type { Taken } from "./check-inputs";
-import { stepIn } from "../../lib/contracts/provisioner-format";
+import { provisionerIn } from "../../lib/contracts/provisioner-format";
 
 /** Finds no program, so that each command only tells its words. */
 const TELL = 'enable -n test; command_not_found_handle() { printf "<%s>" "$@"; echo; }\n';
@@ -40,7 +40,7 @@ function apart(script: string): string {
 
 function inlineScripts({ provisioner = [] }: Block): string[] {
   const scripts = (provisioner as Block[]).flatMap((each) => {
-    const step = stepIn(each["local-exec"]?.environment ?? {}, "template");
+    const step = provisionerIn(each["local-exec"]?.environment ?? {}, "template");
     const shared = step?.name === "on-node" ? [step.input.before, step.input.after] : [];
     return [each["remote-exec"]?.inline?.join("\n"), ...shared.map((lines) => lines.join("; "))].filter(
       Boolean,

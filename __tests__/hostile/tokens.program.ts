@@ -4,7 +4,7 @@ import { constants, gunzipSync } from "node:zlib";
 import { type TerraformStack, TerraformVariable, Testing } from "cdktf";
 import * as fc from "fast-check";
 
-import { stepInput } from "../../client/stacks/template";
+import { provisionerInput } from "../../client/stacks/template";
 import { seedsOr } from "../support/seeds";
 import { testStack } from "../support/stacks";
 import type { Block } from "../support/template";
@@ -168,7 +168,7 @@ function isRefusal(name: string, { named }: Case<string>, error: string): boolea
 /** The parts of each spec that the masters get. */
 function specsIn(configuration: Block): (readonly string[])[] {
   return Object.values<Block>(configuration.resource?.null_resource ?? {}).flatMap((block) => {
-    const parts = stepInput(block, "install-service", "install-job")?.spec;
+    const parts = provisionerInput(block, "install-service", "install-job")?.spec;
     return parts === undefined ? [] : [parts];
   });
 }

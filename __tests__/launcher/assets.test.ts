@@ -1,5 +1,5 @@
 import { linkAsset, unlinkAsset } from "../../machines/launcher/commands/assets";
-import { holding } from "../../machines/launcher/commands/command";
+import { withNamedLock } from "../../machines/launcher/commands/command";
 import { TestHost } from "./support/test-host";
 
 it("lists an asset's link for removal while another command is adding its own", async () => {
@@ -10,7 +10,7 @@ it("lists an asset's link for removal while another command is adding its own", 
   host.files.makeFolder("/webui/assets", 0o755);
   host.files.put(list, "");
 
-  const other = holding(host, "assets", async () => {
+  const other = withNamedLock(host, "assets", async () => {
     const before = host.files.read(list);
     await host.clock.sleep(1);
     host.files.write(list, `${before}/webui/assets/names\n`);

@@ -96,7 +96,8 @@ const maintenance = (time: number): TrafficRule => ({ kind: "maintenance", targe
           close: () => undefined,
         };
       });
-      const ask = <Name extends RequestName>(name: Name, params: ParamsOf<Name>) => session.ask(name, params);
+      const ask = <Name extends RequestName>(name: Name, params: ParamsOf<Name>) =>
+        session.request(name, params);
       const record = (id: string) => ask("record-change", { by: { id }, action: "stop", names: ["web"] });
       await record("first");
       return { host, ask, record };

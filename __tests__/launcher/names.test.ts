@@ -1,7 +1,7 @@
-import type { Launcher, Part } from "../../machines/launcher/daemon/part";
+import type { Launcher, Controller } from "../../machines/launcher/daemon/controller";
 import type { TopicWriter } from "../../machines/launcher/feed/broadcast";
 import { readServices } from "../../machines/launcher/model/declared";
-import { applicationsFolder, namesPart } from "../../machines/launcher/names/publisher";
+import { applicationsFolder, namesController } from "../../machines/launcher/names/publisher";
 import { APPLICATIONS, NAMED_PROCESSES, NAMED_TASKS } from "../../machines/runtime/feed/network-tables";
 import type { Rows } from "../../machines/runtime/feed/table";
 import { LABELS } from "../../machines/runtime/model/definition";
@@ -18,7 +18,7 @@ function task(replica: string, address: string, names?: string, state = "TASK_RU
 
 describe("the tables of names", () => {
   let host: TestHost;
-  let part: Part;
+  let controller: Controller;
   let fed: Map<string, Rows<unknown> | undefined>;
 
   beforeEach(() => {
@@ -38,12 +38,12 @@ describe("the tables of names", () => {
     };
     fed = new Map();
     const writer: Partial<TopicWriter> = { isWanted: true, set: (table, rows) => void fed.set(table, rows) };
-    part = namesPart(launcher as Partial<Launcher> as Launcher, writer as TopicWriter);
+    controller = namesController(launcher as Partial<Launcher> as Launcher, writer as TopicWriter);
   });
 
   function declare(application: string, aliases: string): void {
     host.files.put(`${applicationsFolder(host.paths)}/${application}`, `${aliases}\n`);
-    part.reload?.();
+    controller.reload?.();
   }
 
   it("have an alias as soon as it is declared, before its task starts", () => {
@@ -63,7 +63,7 @@ describe("the tables of names", () => {
       task("blog-db-2", "10.32.0.3", "blog db", "TASK_KILLING"),
       task("wiki-db-1", "10.32.0.5", "wiki db"),
     ]);
-    part.step();
+    controller.reconcile();
 
     expect([...(fed.get(NAMED_TASKS)?.values() ?? [])]).toMatchObject([
       { addresses: ["10.32.0.2"], names: ["blog", "db"] },
@@ -86,16 +86,16 @@ describe("the tables of names", () => {
     host.state = masterState([task("blog-db-1", "10.32.0.2", "blog db")]);
     declare("blog", "db");
     host.state = undefined;
-    part.step();
+    controller.reconcile();
 
     expect([...fed.values()]).toEqual([undefined, undefined, undefined]);
   });
 
   it("are fed to agents without any application too, and computed once for each view", () => {
     host.state = masterState([task("web-1", "10.32.0.2")]);
-    part.step();
+    controller.reconcile();
     const rows = fed.get(NAMED_TASKS);
-    part.step();
+    controller.reconcile();
 
     expect([...(rows?.values() ?? [])]).toMatchObject([{ service: "web", addresses: ["10.32.0.2"] }]);
     expect(fed.get(NAMED_TASKS)).toBe(rows);
@@ -107,7 +107,7 @@ describe("the tables of names", () => {
   ])("reports %s s after an election that the leader still waits for agents: %s", (seconds, lacksAgents) => {
     const awaited = [{ id: "S9", hostname: "10.0.1.9" }];
     host.state = { ...masterState(), elected_time: host.clock.now() - seconds, recovered_slaves: awaited };
-    part.step();
+    controller.reconcile();
 
     expect(fed.get(NAMED_PROCESSES)?.get("leader")).toMatchObject({ lacksAgents });
   });
@@ -115,9 +115,9 @@ describe("the tables of names", () => {
   it("stop reporting that after the wait, although Mesos gives the same answer", async () => {
     const awaited = [{ id: "S9", hostname: "10.0.1.9" }];
     host.state = { ...masterState(), elected_time: host.clock.now(), recovered_slaves: awaited };
-    part.step();
+    controller.reconcile();
     await host.clock.pass(host.periods.SETTLE_SEC);
-    part.step();
+    controller.reconcile();
 
     expect(fed.get(NAMED_PROCESSES)?.get("leader")).toMatchObject({ lacksAgents: false });
   });

@@ -7,7 +7,7 @@ import { TaskSecret } from "../../lib";
 import { URL_CHANNELS } from "../../lib/monitoring/alert-options";
 import { alertsTask } from "../../lib/monitoring/own-tasks";
 import { alertReport, testReport } from "../../cli/commands/alerts";
-import { answersIn, askArgs, type AskService } from "../../client/cluster/monitoring/ask-service";
+import { responsesIn, requestArgs, type ServiceClient } from "../../client/cluster/monitoring/service-client";
 import { endSilences, silence } from "../../client/cluster/monitoring/silences";
 import { testWith } from "../rootfs/test-with";
 import { StartedTask, until } from "./started-task";
@@ -24,7 +24,7 @@ const PAGE = "https://status.example.com/consoles/services.html";
 
 const alertmanager = new StartedTask();
 let inbox: Inbox;
-let ask: AskService;
+let ask: ServiceClient;
 
 afterAll(() => {
   alertmanager.remove();
@@ -63,8 +63,8 @@ async function open(): Promise<void> {
     ),
   });
   ask = (request) => {
-    const args = askArgs("127.0.0.1", Number(new URL(url).port), request);
-    return answersIn(
+    const args = requestArgs("127.0.0.1", Number(new URL(url).port), request);
+    return responsesIn(
       execFileSync(join(REPOSITORY, "client/cluster/bin/ask-replicas"), args, { encoding: "utf8" }),
       "alertmanager",
     );

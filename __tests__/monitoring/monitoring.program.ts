@@ -4,7 +4,7 @@ import type { TerraformStack } from "cdktf";
 
 import { RouteCertificate, TaskSecret } from "../../lib";
 import { HostsStack, MesosStack, readContext, SockShopStack, StateLocation } from "../../lib/app";
-import { Launcher } from "../../lib/deployment/launcher";
+import { TaskRegistry } from "../../lib/deployment/task-registry";
 import { MesosTask } from "../../lib/workloads/mesos-task";
 import type { MesosClusterAttributes } from "../../lib/cluster/imported/imported-cluster";
 import { Monitoring } from "../../lib/monitoring/monitoring";
@@ -82,7 +82,7 @@ describe("Monitoring", () => {
     const stack = testStack();
     const cluster = testCluster(stack, { agentCount: 3 });
     new Monitoring(stack, "Monitoring", { cluster, alerts: { slack: SECRET } });
-    const { specs } = Launcher.of(cluster);
+    const { specs } = TaskRegistry.of(cluster);
 
     expect(specs.map(({ user }) => user)).toEqual(["root", "root", "root", "root"]);
     expect(

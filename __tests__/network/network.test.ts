@@ -290,7 +290,7 @@ describe("Network", () => {
   it("adds the check against a move only once, however many clusters it has", () => {
     const stack = testStack();
     const network = testNetwork(stack);
-    for (let clusters = 0; clusters < 2; clusters++) network._keepPlace();
+    for (let clusters = 0; clusters < 2; clusters++) network._preservePlace();
 
     const kept = [...resourcesOf(stack, Vpc), ...resourcesOf(stack, Subnet)] as Block[];
     expect(kept.map(({ lifecycle }) => lifecycle.postcondition.length)).toEqual([1, 1, 1]);

@@ -11,7 +11,7 @@ import { FIRST_VERSION } from "../../development/real-provider/installed";
 import { inventory } from "../../development/real-provider/inventory";
 import { oldestProvider, writeBackend, writeOneProject } from "../../development/real-provider/one-project";
 import { type StateServer, startStateServer } from "../../development/real-provider/state-server";
-import { keptKeyPair } from "../../simulation/aws/account/key-pair";
+import { storedKeyPair } from "../../simulation/aws/account/key-pair";
 import { type Moto, startMoto } from "../../simulation/aws/moto/moto";
 import { readStack } from "../../client/stacks/stack-files";
 import { guideActions, settingsActions } from "../support/documented-permissions";
@@ -42,7 +42,7 @@ describe("every stack, deployed with the real provider", () => {
     const ids = await createExpected(moto, templates);
     before = await inventory(moto);
     mkdirSync(join(folder, ".ssh"));
-    const { privateKeyFile } = keptKeyPair(join(folder, ".ssh"), "test");
+    const { privateKeyFile } = storedKeyPair(join(folder, ".ssh"), "test");
     const variables = {
       admin_cidrs: ["203.0.113.7/32"],
       aws_key_name: "my-key",

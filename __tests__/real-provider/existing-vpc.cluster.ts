@@ -7,7 +7,7 @@ import { createExpected } from "../../development/real-provider/app-account";
 import { checkPolicies, enforcePolicy } from "../../development/real-provider/enforced-policy";
 import { inventory } from "../../development/real-provider/inventory";
 import { withoutLogins } from "../../development/real-provider/one-project";
-import { keptKeyPair } from "../../simulation/aws/account/key-pair";
+import { storedKeyPair } from "../../simulation/aws/account/key-pair";
 import { type Moto, startMoto } from "../../simulation/aws/moto/moto";
 import { readStack } from "../../client/stacks/stack-files";
 import type { Block } from "../../client/stacks/template";
@@ -44,7 +44,7 @@ describe("the example existing-vpc, with the real provider and a shell in anothe
     const stack = readStack(folder);
     writeFileSync(join(folder, "cdk.tf.json"), JSON.stringify(withoutLogins(stack), undefined, 2));
     mkdirSync(join(home, ".ssh"));
-    copyFileSync(keptKeyPair(home, "test").privateKeyFile, join(home, ".ssh/id_ed25519"));
+    copyFileSync(storedKeyPair(home, "test").privateKeyFile, join(home, ".ssh/id_ed25519"));
     await createExpected(moto, [stack]);
     [before, beforeElsewhere] = await Promise.all([inventory(moto), inventory(moto, SHELL_REGION)]);
     const own = actionsIn(readFileSync(join(EXAMPLE, "README.md"), "utf8"));

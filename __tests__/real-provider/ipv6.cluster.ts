@@ -5,7 +5,7 @@ import { App } from "cdktf";
 import { enforcePolicy } from "../../development/real-provider/enforced-policy";
 import { writeOneProject } from "../../development/real-provider/one-project";
 import { LoadBalancer } from "../../lib";
-import { keptKeyPair } from "../../simulation/aws/account/key-pair";
+import { storedKeyPair } from "../../simulation/aws/account/key-pair";
 import { type Moto, startMoto } from "../../simulation/aws/moto/moto";
 import { guideActions, settingsActions } from "../support/documented-permissions";
 import { testCluster, testStack } from "../support/stacks";
@@ -24,7 +24,7 @@ afterAll(async () => {
 /** Synthesizes a cluster with all that IPv6 changes: a master that runs tasks, an agent and a load balancer. */
 function declare(cidrs: string[]): void {
   const stack = testStack();
-  const { privateKeyFile } = keptKeyPair(folder, "test");
+  const { privateKeyFile } = storedKeyPair(folder, "test");
   const props = { mastersRunTasks: true, agentCount: 1, router: { cidrs }, ssh: { privateKeyFile } };
   new LoadBalancer(stack, "Balancer", { cluster: testCluster(stack, props), port: 8080, cidrs });
   const app = App.of(stack);

@@ -6,7 +6,7 @@ import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, TerraformStack } from "cdktf";
 
 import { MesosCluster, Network, type VolumeProps } from "../../lib";
-import { keptKeyPair } from "../../simulation/aws/account/key-pair";
+import { storedKeyPair } from "../../simulation/aws/account/key-pair";
 import { readStack } from "../../client/stacks/stack-files";
 import type { Block } from "../../client/stacks/template";
 import type { TerraformRun } from "../support/terraform";
@@ -37,7 +37,7 @@ export function volumeStack(project: string, volumes: Readonly<Record<string, Vo
     network: new Network(stack, "Network", { networkName: "small" }),
     agentCount: Math.max(1, ...Object.values(volumes).map(({ agent = 1 }) => agent)),
     keyName: "my-key",
-    ssh: { privateKeyFile: keptKeyPair(join(project, ".ssh"), "test").privateKeyFile },
+    ssh: { privateKeyFile: storedKeyPair(join(project, ".ssh"), "test").privateKeyFile },
     adminCidrs: ["203.0.113.7/32"],
   });
   for (const [name, props] of Object.entries(volumes)) cluster.addVolume(name, props);

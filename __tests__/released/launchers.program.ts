@@ -60,7 +60,7 @@ function connect(client: Code, launcher: Code) {
     launcher.channelTo(host, launcher.withoutLauncher(host), to),
   );
   return (request: string, params = {}): Promise<unknown> =>
-    host.clock.until(session.ask(request as RequestName, params as never));
+    host.clock.until(session.request(request as RequestName, params as never));
 }
 
 const OWNER = { id: "1", stack: "shop" };

@@ -12,12 +12,12 @@ import { FORMAT_OPTION } from "../../lib/contracts/format";
 import { PROMOTED_VARIABLE } from "../../lib/contracts/image-build";
 import { launcherFolder } from "../../lib/deployment/launcher-folder";
 import { makeKeyPair } from "../../simulation/aws/account/key-pair";
-import { assetAnswer, WEBUI_DIR } from "../../simulation/mesos/http/assets";
+import { assetResponse, WEBUI_DIR } from "../../simulation/mesos/http/assets";
 import { NodeSandbox } from "./node-sandbox";
 import { type Run, Sandbox } from "./sandbox";
 import { HOST_KEYS_FOLDER } from "../../lib/contracts/file-paths";
 import { ALL_KEYS_AT } from "../../client/cluster/ssh/records";
-import { accessTo, runStep } from "../client/cluster/provisioners/support";
+import { accessTo, runProvisioner } from "../client/cluster/provisioners/support";
 
 const CURL = execFileSync("which", ["curl"], { encoding: "utf8" }).trim();
 /** The port of masters is fixed, so each run takes addresses of its own on loopback. */
@@ -39,7 +39,7 @@ describe("an image from a folder", () => {
     const known = { flags: { webui_dir: master?.path(WEBUI_DIR) }, slaves: [{ id: "A" }] };
     const { status, body } = ["/flags", "/state"].includes(url)
       ? { status: 200, body: JSON.stringify(known) }
-      : assetAnswer(url, (file) => master?.path(file) ?? "");
+      : assetResponse(url, (file) => master?.path(file) ?? "");
     if (cutsBlobs && status === 200 && url.includes("/blobs/"))
       response.writeHead(200, { "Content-Length": 1000 }).write("half", () => response.destroy());
     else response.writeHead(status).end(body);
@@ -109,7 +109,7 @@ describe("an image from a folder", () => {
       [PROMOTED_VARIABLE]: JSON.stringify(promoted),
     };
     const input = { access: accessTo("~/key", HOSTS), root: "/ROOT", task: "shop/Web", build };
-    return runStep(computer, "deploy-image", input, env);
+    return runProvisioner(computer, "deploy-image", input, env);
   }
 
   const failed = (text: string) => ({ code: 1, stderr: expect.stringContaining(text) as string });

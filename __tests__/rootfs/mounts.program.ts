@@ -5,7 +5,7 @@ import { type MesosTaskProps, TaskFile, TaskSecret, Volume } from "../../lib";
 import { startIn } from "../../lib/contracts/container-spec";
 import type { TaskInfo } from "../../lib/contracts/definition-format";
 import { withMounts } from "../../lib/task/definition/mount-info";
-import { taskSpec } from "../../lib/task/properties/resolve-task";
+import { resolveTask } from "../../lib/task/properties/resolve-task";
 import { TestHost } from "../launcher/support/test-host";
 import { importedCluster, testStack } from "../support/stacks";
 import { taskInfo } from "../support/task-info";
@@ -30,7 +30,7 @@ function start(props: Partial<MesosTaskProps>, script: string, hasArchive = true
   const volumes = [{ volume: Volume.fromId(cluster, "data@agent-1"), path: "/run/data" }];
   const spec = withMounts(
     stack,
-    taskSpec(stack, { cluster, taskName: "web", image: "nginx", volumes, ...props }),
+    resolveTask(stack, { cluster, taskName: "web", image: "nginx", volumes, ...props }),
   );
   const info = taskInfo(spec, "web-1");
   const value = { type: "VALUE", value: { data: Buffer.from(SECRET).toString("base64") } };

@@ -1,6 +1,6 @@
 import { readdirSync, rmSync } from "node:fs";
 
-import { ASK_REGISTRIES, type TagAnswer } from "../../lib/contracts/image-manifest";
+import { ASK_REGISTRIES, type TagResponse } from "../../lib/contracts/image-manifest";
 import { IMAGE_VARIABLE } from "../../lib/contracts/image-settings";
 import { programText } from "../../lib/machine/programs";
 import { NodeSandbox } from "./node-sandbox";
@@ -121,7 +121,7 @@ describe("the curl of an agent", () => {
     const answers = stdout
       .trim()
       .split("\n")
-      .map((line) => JSON.parse(line) as TagAnswer);
+      .map((line) => JSON.parse(line) as TagResponse);
     return urls
       .flatMap((url) => answers.filter((one) => one.url === url))
       .map((one) => one.digest ?? one.problem);

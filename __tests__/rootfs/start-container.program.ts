@@ -1,7 +1,7 @@
 /** The wiring of a start. Its rules are in `machines/agent/start`. */
 import * as fs from "node:fs";
 import { START_VARIABLE } from "../../lib/contracts/container-spec";
-import { MISFIT_FILE } from "../../lib/contracts/image-settings";
+import { CONFIGURATION_ERROR_FILE } from "../../lib/contracts/image-settings";
 import { IS_ROOT, printed, TestContainer } from "./test-container";
 
 const MIB = 2 ** 20;
@@ -179,7 +179,7 @@ it.each<[string, Record<string, string>, string]>([
 it("a task that does not fit its image leaves the reason in its sandbox, for the launcher", () => {
   const { status, stderr } = container.start({ spec: { user: "nobody" } });
 
-  expect([status, `${container.read(`sandbox/${MISFIT_FILE}`)}\n`]).toEqual([1, stderr]);
+  expect([status, `${container.read(`sandbox/${CONFIGURATION_ERROR_FILE}`)}\n`]).toEqual([1, stderr]);
   expect(stderr).toContain("the image has no 'nobody' in /etc/passwd");
 });
 
@@ -188,7 +188,7 @@ describe("on an agent whose kernel cannot keep its own network from the metadata
     container.write("prepare", "readlink /proc/self/ns/net >/run/cdktf-mesos-unwalled");
 
     expect(container.start({ spec: {} }, "echo started")).toMatchObject({ status: 1, stdout: "" });
-    expect(container.read(`sandbox/${MISFIT_FILE}`)).toMatch(
+    expect(container.read(`sandbox/${CONFIGURATION_ERROR_FILE}`)).toMatch(
       /'hostPorts' does not start .* 'publishedPorts' .* xt_cgroup/,
     );
   });

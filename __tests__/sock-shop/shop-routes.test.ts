@@ -2,7 +2,7 @@ import { TerraformStack } from "cdktf";
 
 import { type IMesosCluster, MesosCluster, Protection, SockShop, type SockShopProps } from "../../lib";
 import { ImportedCluster } from "../../lib/cluster/imported/imported-cluster";
-import { Launcher } from "../../lib/deployment/launcher";
+import { TaskRegistry } from "../../lib/deployment/task-registry";
 import { serviceSpecs } from "../support/step-inputs";
 import { DISPOSABLE, shopOn } from "../support/shop-volumes";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
@@ -13,7 +13,7 @@ type ShopProps = Omit<SockShopProps, "cluster">;
 function entrance(props: ShopProps, cluster: IMesosCluster = importedCluster(testStack())) {
   const stack = TerraformStack.of(cluster);
   const { serviceNames } = new SockShop(stack, "Shop", {
-    ...(cluster instanceof ImportedCluster && !Launcher.of(cluster).isPlainMesos
+    ...(cluster instanceof ImportedCluster && !TaskRegistry.of(cluster).isPlainMesos
       ? shopOn(cluster)
       : { cluster }),
     ...props,

@@ -7,11 +7,11 @@ import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { Fn, Testing } from "cdktf";
 
 import type { MesosClusterAttributes } from "../../lib/cluster/imported/imported-cluster";
-import { Launcher } from "../../lib/deployment/launcher";
+import { TaskRegistry } from "../../lib/deployment/task-registry";
 import { TaskSecret } from "../../lib/task/properties/task-secret";
 import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
 import { SockShop, type SockShopProps } from "../../lib/sock-shop/sock-shop";
-import { stepInput } from "../../client/stacks/template";
+import { provisionerInput } from "../../client/stacks/template";
 import { inputsIn } from "../support/step-inputs";
 import { definitionsOf } from "../support/connecting";
 import { expectGolden } from "../support/golden";
@@ -296,7 +296,7 @@ describe("SockShop", () => {
 
     it("set their start timeout", () => {
       const seconds = (all: Record<string, Block>) =>
-        new Set(Object.values(all).map((block) => stepInput(block, "install-service")?.limitSec));
+        new Set(Object.values(all).map((block) => provisionerInput(block, "install-service")?.limitSec));
 
       expect(seconds(all)).toEqual(new Set([900]));
       expect(seconds(services({ startTimeoutSec: 30 }))).toEqual(new Set([30]));
@@ -372,7 +372,7 @@ describe("the data of SockShop", () => {
       ownVolumes.map((name) => [name, cluster.addVolume(name, { sizeGiB: 1, agent: 2 })]),
     );
     const shop = new SockShop(stack, "Shop", { cluster, volumes, routes: [] });
-    return { launcher: Launcher.of(cluster), shop };
+    return { launcher: TaskRegistry.of(cluster), shop };
   }
 
   it("is on volumes of the first agent, and all else is disposable", () => {

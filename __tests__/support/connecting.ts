@@ -3,7 +3,7 @@ import type { TerraformStack } from "cdktf";
 
 import type { TaskSpec } from "../../lib/contracts/task-spec";
 import { definitionText } from "../../lib/task/definition/task-definition";
-import { stepInput, stepsIn } from "../../client/stacks/template";
+import { provisionerInput, localProvisionersIn } from "../../client/stacks/template";
 import { infoOf } from "./task-info";
 import { type Block, resourcesById } from "./template";
 
@@ -29,7 +29,7 @@ function checked(whole: Block): Block {
     ...block
   } = whole;
   // Terraform does not connect, and the script checks by itself.
-  const isCheck = stepsIn(whole)[0]?.name === "check-host-keys";
+  const isCheck = localProvisionersIn(whole)[0]?.name === "check-host-keys";
   if (!isCheck && whole.provisioner.every((one: Block) => "local-exec" in one)) return whole;
   expect(isCheck).toBe(true);
   expect([block.connection, first["local-exec"].connection]).toEqual([undefined, undefined]);
@@ -64,7 +64,7 @@ export function connectionTo(number: number | string): Block {
 
 /** The spec that a resource sends to the masters, with `<N>` for each of its Terraform expressions. */
 export function sentSpec(block: Block): { spec?: TaskSpec; withExpressions(value: unknown): string } {
-  const parts = stepInput(block, "install-service", "install-job", "check-backup")?.spec ?? [];
+  const parts = provisionerInput(block, "install-service", "install-job", "check-backup")?.spec ?? [];
   const json = parts.map((part, at) => (at % 2 === 0 ? part : `"<${at}>"`)).join("");
   const expression = (at: string) =>
     parts[Number(at)]?.replace(/^\$\{nonsensitive\(sensitive\((.*)\)\)\}$/s, "$${$1}") ?? "";

@@ -1,19 +1,19 @@
 /** Stand-ins for the launcher's interface, for tests of commands. `TestHost` has the real one. */
 import { FORMAT } from "../../lib/contracts/format";
 import type { RequestName } from "../../machines/protocol/requests";
-import type { Ask } from "../../client/cluster/launcher/masters";
+import type { SendRequest } from "../../client/cluster/launcher/masters";
 import { overSessions } from "../../client/cluster/launcher/sessions";
 
 /** Answers the requests of commands in this process. The test must call `jest.mock` for client/cluster/launcher/sessions. */
 export function answerRequests(
   answer: (request: RequestName, params: Record<string, unknown>, host: string) => unknown,
 ): void {
-  current = (async (host, request, params) => answer(request, { ...params }, host)) as Ask;
+  current = (async (host, request, params) => answer(request, { ...params }, host)) as SendRequest;
   jest.mocked(overSessions).mockReturnValue((...call) => current(...call));
 }
 
 /** A cluster keeps its first `Ask`. */
-let current: Ask;
+let current: SendRequest;
 
 /**
  * A bash script like `bin/api`. It notes each request but `ping` in `~/requests`, as `REQUEST PARAMS`.

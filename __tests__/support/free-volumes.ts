@@ -1,5 +1,5 @@
 /** Replaces the module `volume-lock` in tests that have no agent. No other operation ever runs. */
-export function holdingVolume<V, T>(
+export function withVolumeLock<V, T>(
   _cluster: unknown,
   volume: V,
   _operation: unknown,
@@ -8,4 +8,4 @@ export function holdingVolume<V, T>(
   return work(volume);
 }
 
-export const holdingVolumes = holdingVolume;
+export const withVolumeLocks = withVolumeLock;

@@ -1,15 +1,15 @@
 import { Testing, type TerraformStack } from "cdktf";
-import type { StepInputs, StepName } from "../../lib/contracts/provisioner-inputs";
+import type { ProvisionerInputs, ProvisionerName } from "../../lib/contracts/provisioner-inputs";
 import type { TaskSpec } from "../../lib/contracts/task-spec";
-import { allResourcesOf, stepInput, type Template } from "../../client/stacks/template";
+import { allResourcesOf, provisionerInput, type Template } from "../../client/stacks/template";
 
 /** The inputs of all steps with one of these names, in the order of their resources. */
-export function inputsIn<Name extends StepName>(
+export function inputsIn<Name extends ProvisionerName>(
   stack: TerraformStack | Template,
   ...names: Name[]
-): StepInputs[Name][] {
+): ProvisionerInputs[Name][] {
   const template = "node" in stack ? (JSON.parse(Testing.synth(stack as TerraformStack)) as Template) : stack;
-  return allResourcesOf(template).flatMap(({ args }) => stepInput(args, ...names) ?? []);
+  return allResourcesOf(template).flatMap(({ args }) => provisionerInput(args, ...names) ?? []);
 }
 
 /** The specs of the services of a stack. Terraform's values in them must be within texts. */

@@ -16,7 +16,7 @@ import { onTerminal } from "../support/on-terminal";
 import { describeTerraform, runProgram, type TerraformRun } from "../support/terraform";
 import { programFor } from "../cli/new-project/support";
 import { linkModules } from "../simulation/rehearsal/small-project";
-import { accessTo, environmentFor, stepBundle } from "../client/cluster/provisioners/support";
+import { accessTo, environmentFor, provisionerBundle } from "../client/cluster/provisioners/support";
 
 let mockHome = "";
 jest.mock("node:os", () => ({ ...jest.requireActual<object>("node:os"), homedir: () => mockHome }));
@@ -230,7 +230,7 @@ describeTerraform(
         };
         fs.writeFileSync(at(".cdktf-mesos-left.sh"), "");
 
-        succeed(await run([process.execPath, stepBundle()], env));
+        succeed(await run([process.execPath, provisionerBundle()], env));
         expect(fs.existsSync(at(".cdktf-mesos-left.sh"))).toBe(false);
         expect((await run(["ssh-add", "-L"], env)).output).not.toContain("key-held!");
         // Jest runs no exit handlers

@@ -3,7 +3,7 @@ import { mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { TerraformStack, Testing } from "cdktf";
 import { Construct } from "constructs";
-import { keepDefaultNetwork } from "../../lib/cluster/live-cluster-rules/kept-default-network";
+import { preserveDefaultNetwork } from "../../lib/cluster/live-cluster-rules/preserved-default-network";
 import { MasterCount } from "../../lib/cluster/live-cluster-rules/master-count";
 import { testApp } from "../support/stacks";
 import { temporaryDirectory } from "../simulation/rehearsal/support";
@@ -17,7 +17,11 @@ function terraform(folder: string, networkId: string, ...args: string[]): string
   const cluster = new Construct(stack, "Mesos");
   const { record } = new MasterCount(cluster, "MasterCount", { clusterName: "test", masterCount: 1 });
   if (networkId !== "no record")
-    keepDefaultNetwork(cluster, record, networkId === "none" ? undefined : new Construct(stack, networkId));
+    preserveDefaultNetwork(
+      cluster,
+      record,
+      networkId === "none" ? undefined : new Construct(stack, networkId),
+    );
   writeFileSync(join(folder, "main.tf.json"), Testing.synth(stack));
   const { stdout, stderr } = spawnSync("terraform", [...args, "-no-color"], {
     cwd: folder,

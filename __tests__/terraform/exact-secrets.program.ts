@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { Fn, LocalBackend, type LocalExecProvisioner, TerraformResource, TerraformStack } from "cdktf";
 import { MesosTask, RouteCertificate, TaskFile, TaskSecret } from "../../lib";
-import type { StepInputs } from "../../lib/contracts/provisioner-inputs";
-import { stepIn } from "../../lib/contracts/provisioner-format";
+import type { ProvisionerInputs } from "../../lib/contracts/provisioner-inputs";
+import { provisionerIn } from "../../lib/contracts/provisioner-format";
 import { readStack } from "../../client/stacks/stack-files";
 import { exactSecrets, refuseChangedSecrets } from "../../client/terraform/exact-secrets";
 import { runTerraform } from "../../client/terraform/run-terraform";
@@ -78,7 +78,7 @@ describeTerraform("a secret from Terraform", () => {
       .readFileSync(join(directory, "uploaded"), "utf8")
       .trim()
       .split("\n")
-      .map((line) => stepIn(JSON.parse(line), "process")?.input as StepInputs["stage-secrets"]);
+      .map((line) => provisionerIn(JSON.parse(line), "process")?.input as ProvisionerInputs["stage-secrets"]);
 
   /** Applies a task with secrets of these values. */
   async function applied(values: Record<string, string>, use: Use) {

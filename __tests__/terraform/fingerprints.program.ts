@@ -3,7 +3,7 @@ import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { Fn, LocalBackend, TerraformStack } from "cdktf";
 
 import { FINGERPRINTS_TRIGGER } from "../../lib/contracts/spec-record";
-import { generationTrigger, KEEP_GENERATION } from "../../lib/deployment/installation";
+import { generationTrigger, PRESERVE_GENERATION } from "../../lib/deployment/installation";
 import { describeTerraform, type Json, type TerraformProject, terraformProject } from "../support/terraform";
 
 describeTerraform("the fingerprints of a task", () => {
@@ -23,7 +23,7 @@ describeTerraform("the fingerprints of a task", () => {
       for (const [id, [spec, prints]] of Object.entries(cases)) {
         const own: Record<string, string> = prints === undefined ? {} : { [FINGERPRINTS_TRIGGER]: prints };
         const triggers = { spec, "spec.image": Fn.sensitive("app:1"), ...own, ...generationTrigger() };
-        new NullResource(stack, id, { triggers, lifecycle: KEEP_GENERATION });
+        new NullResource(stack, id, { triggers, lifecycle: PRESERVE_GENERATION });
       }
     });
     return project.stack("one");

@@ -12,7 +12,7 @@ import {
   MesosTask,
   Network,
 } from "../../lib";
-import { keptKeyPair } from "../../simulation/aws/account/key-pair";
+import { storedKeyPair } from "../../simulation/aws/account/key-pair";
 import { WITHDRAWN_OFFERING } from "../../simulation/aws/provider/aws/data-sources";
 import { FileServer } from "../client/cluster/artifacts/file-server";
 import { RegistryServer } from "../rootfs/registry-server";
@@ -36,7 +36,7 @@ describeTerraform("a first deploy", () => {
 
   beforeAll(async () => {
     [project] = await Promise.all([terraformProject(), server.listen()]);
-    ({ privateKeyFile } = keptKeyPair(project.directory, ""));
+    ({ privateKeyFile } = storedKeyPair(project.directory, ""));
   });
   afterAll(() => Promise.all([project.close(), server.close()]));
 

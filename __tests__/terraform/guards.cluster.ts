@@ -7,7 +7,7 @@ import { Construct } from "constructs";
 import { readStack } from "../../client/stacks/stack-files";
 import { allResourcesOf, type Block } from "../../client/stacks/template";
 import { RECORD_KEY } from "../../lib/contracts/data-losses";
-import { stepEnvironment, stepIn } from "../../lib/contracts/provisioner-format";
+import { provisionerEnvironment, provisionerIn } from "../../lib/contracts/provisioner-format";
 import { ComposeApplication, type ComposeApplicationProps, ConstructPaths, HostCluster } from "../../lib";
 import { savedRecordsFile } from "../../lib/contracts/saved-records";
 import { type Moto, startMoto } from "../../simulation/aws/moto/moto";
@@ -48,9 +48,12 @@ interface Edit {
 function keepOnlyGuards(resource: TerraformResource): void {
   const guards = resource.provisioners?.flatMap((one) => {
     if (!("command" in one) || one.command !== "check-manifest") return [];
-    const step = one.when === "destroy" ? undefined : stepIn(one.environment ?? {}, "template");
+    const step = one.when === "destroy" ? undefined : provisionerIn(one.environment ?? {}, "template");
     if (step === undefined) return one;
-    return { ...one, environment: stepEnvironment({ ...step, input: { ...step.input, access: undefined } }) };
+    return {
+      ...one,
+      environment: provisionerEnvironment({ ...step, input: { ...step.input, access: undefined } }),
+    };
   });
   resource.provisioners = guards?.length ? guards : undefined;
   if (!guards?.length) resource.addOverride("provisioner", undefined);

@@ -2,7 +2,7 @@ import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { TerraformResource, TerraformStack } from "cdktf";
 import { LoadBalancer } from "../../lib";
-import { keptKeyPair } from "../../simulation/aws/account/key-pair";
+import { storedKeyPair } from "../../simulation/aws/account/key-pair";
 import { testCluster } from "../support/stacks";
 import { describeTerraform, type TerraformProject, terraformProject } from "../support/terraform";
 
@@ -22,7 +22,7 @@ describeTerraform("IPv6 in the simulated account", () => {
 
   /** Applies the resources of AWS, without the logins to machines. */
   async function deploy(...cidrs: string[]): Promise<void> {
-    const { privateKeyFile } = keptKeyPair(project.directory, "");
+    const { privateKeyFile } = storedKeyPair(project.directory, "");
     const targets: string[] = [];
     project.synth((app) => {
       const stack = new TerraformStack(app, "demo");

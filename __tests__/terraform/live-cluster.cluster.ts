@@ -10,7 +10,7 @@ import {
   type NetworkProps,
   WeaveNetwork,
 } from "../../lib";
-import { keptKeyPair } from "../../simulation/aws/account/key-pair";
+import { storedKeyPair } from "../../simulation/aws/account/key-pair";
 import { stopInstance } from "../../simulation/aws/provider";
 import { outdatedMachines, targetsBesideSubnets } from "../../client/cluster/machines/outdated";
 import { readStack } from "../../client/stacks/stack-files";
@@ -39,7 +39,7 @@ function declare(
   name: string,
   { weave, network, group, ...shape }: Shape,
 ): StackFolder {
-  const { privateKeyFile } = keptKeyPair(project.directory, "");
+  const { privateKeyFile } = storedKeyPair(project.directory, "");
   project.synth((app) => {
     const stack = new TerraformStack(app, name);
     new AwsProvider(stack, "Aws", { region: "eu-west-1" });

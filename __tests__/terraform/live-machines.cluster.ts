@@ -8,7 +8,7 @@ import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { TerraformStack } from "cdktf";
 
 import { MesosCluster, Network } from "../../lib";
-import { keptKeyPair } from "../../simulation/aws/account/key-pair";
+import { storedKeyPair } from "../../simulation/aws/account/key-pair";
 import { type CloudObject, startInstance, stopInstance } from "../../simulation/aws/provider";
 import { simulatedAwsCli } from "../support/aws-cli";
 import {
@@ -43,7 +43,7 @@ describeTerraform("a plan for live machines", () => {
 
   beforeAll(async () => {
     project = await terraformProject();
-    const { privateKeyFile } = keptKeyPair(project.directory, "");
+    const { privateKeyFile } = storedKeyPair(project.directory, "");
     project.synth((app) => {
       const demo = new TerraformStack(app, "demo");
       new AwsProvider(demo, "Aws", { region: "eu-west-1" });

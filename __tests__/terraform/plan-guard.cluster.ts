@@ -3,8 +3,8 @@ import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { TerraformStack } from "cdktf";
 
 import { MesosCluster, Network } from "../../lib";
-import { keptKeyPair } from "../../simulation/aws/account/key-pair";
-import { isTooMuch, masterLosses, readPlan, refusal } from "../../cli/inspect/plan-guard";
+import { storedKeyPair } from "../../simulation/aws/account/key-pair";
+import { isTooMuch, masterLosses, readPlan, masterLossRefusal } from "../../cli/inspect/plan-guard";
 import {
   describeTerraform,
   type StackFolder,
@@ -18,7 +18,7 @@ describeTerraform("plans of Terraform for a live cluster", () => {
 
   /** A cluster of three masters; the machines are records, nobody logs in to them. */
   function declare(change: { keyName?: string; masterType?: string } = {}): StackFolder {
-    const { privateKeyFile } = keptKeyPair(project.directory, "");
+    const { privateKeyFile } = storedKeyPair(project.directory, "");
     project.synth((app) => {
       const stack = new TerraformStack(app, "demo");
       new AwsProvider(stack, "Aws", { region: "eu-west-1" });
@@ -39,7 +39,7 @@ describeTerraform("plans of Terraform for a live cluster", () => {
 
   async function refusals(stack: StackFolder, ...args: string[]): Promise<string[]> {
     const plan = readPlan(JSON.stringify(await stack.planJson(...args)));
-    return masterLosses(plan).filter(isTooMuch).flatMap(refusal);
+    return masterLosses(plan).filter(isTooMuch).flatMap(masterLossRefusal);
   }
 
   beforeAll(async () => {

@@ -1,7 +1,7 @@
 import { type TerraformResource, TerraformStack } from "cdktf";
 import { HostCluster } from "../../lib";
-import { stepIn } from "../../lib/contracts/provisioner-format";
-import type { StepInputs } from "../../lib/contracts/provisioner-inputs";
+import { provisionerIn } from "../../lib/contracts/provisioner-format";
+import type { ProvisionerInputs } from "../../lib/contracts/provisioner-inputs";
 import {
   describeTerraform,
   type StackFolder,
@@ -28,8 +28,8 @@ describeTerraform("the names that clean-host gets for a renamed cluster", () => 
         command: 'echo "[$NAMES]"',
         environment: {
           NAMES: (
-            stepIn(one.type === "local-exec" ? (one.environment ?? {}) : {}, "template")
-              ?.input as StepInputs["clean-host"]
+            provisionerIn(one.type === "local-exec" ? (one.environment ?? {}) : {}, "template")
+              ?.input as ProvisionerInputs["clean-host"]
           ).clusters,
         },
       }));

@@ -1,6 +1,6 @@
 import { Fn, TerraformStack, TerraformVariable } from "cdktf";
-import { stepIn } from "../../lib/contracts/provisioner-format";
-import { localStep, stepCondition } from "../../lib/ssh/provisioner";
+import { provisionerIn } from "../../lib/contracts/provisioner-format";
+import { localProvisioner, provisionerCondition } from "../../lib/ssh/provisioner";
 import { TerraformData } from "../../lib/private/terraform-data";
 import { terraformLiteral } from "../../lib/private/terraform-literal";
 import { describeTerraform, terraformProject } from "../support/terraform";
@@ -20,9 +20,9 @@ describeTerraform("the input of a step", () => {
           text: `<${variable("text", TEXT).stringValue}>`,
           number: variable("number", 3).numberValue,
           list: Fn.split(",", "a,b"),
-          condition: stepCondition("1 > 2"),
+          condition: provisionerCondition("1 > 2"),
         };
-        const step = localStep(stack, "report-secret", () => input as never);
+        const step = localProvisioner(stack, "report-secret", () => input as never);
         const command = `'${process.execPath}' -p '"<" + btoa(encodeURI(JSON.stringify(process.env, (k, v) => !k || k.startsWith("CDKTF_MESOS_STEP") ? v : undefined))) + ">"'`;
         new TerraformData(stack, "Step", { provisioners: [{ ...step, command, interpreter: undefined }] });
       });
@@ -32,7 +32,7 @@ describeTerraform("the input of a step", () => {
         string
       >;
 
-      expect(stepIn(environment, "process")?.input).toEqual({
+      expect(provisionerIn(environment, "process")?.input).toEqual({
         plain: 'a "b" \\',
         literal: TEXT,
         text: `<${TEXT}>`,

@@ -14,9 +14,8 @@ export function addClusterOptions(command: Command): Command {
 }
 
 /** The name of the command among the program's arguments. It may follow these options, and `help`. */
-export function commandIn(words: readonly string[]): string | undefined {
-  return words.find(
-    (word, index) =>
-      !word.startsWith("-") && word !== "help" && !Object.hasOwn(OPTIONS, words[index - 1] ?? ""),
+export function commandIn(args: readonly string[]): string | undefined {
+  return args.find(
+    (arg, index) => !arg.startsWith("-") && arg !== "help" && !Object.hasOwn(OPTIONS, args[index - 1] ?? ""),
   );
 }

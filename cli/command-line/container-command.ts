@@ -44,24 +44,24 @@ export class ContainerCommand extends Command {
 
   public override parseOptions(args: string[]): ParseOptionsResult {
     const start = nextOperand(args, nextOperand(args, 0, this.options) + 1, this.options);
-    const words = args.slice(start);
-    const [first] = optionsIn(words);
+    const given = args.slice(start);
+    const [first] = optionsIn(given);
     // `exec web ls -- -l` runs `ls -l`.
     this.isMarkAdded = first !== undefined && !(first === "--" && this.name() === "exec");
-    return super.parseOptions(this.isMarkAdded ? [...args.slice(0, start), "--", ...words] : args);
+    return super.parseOptions(this.isMarkAdded ? [...args.slice(0, start), "--", ...given] : args);
   }
 
   /** Takes the options out of a command without `--` before it, if all of them match, as in `run alpine env --memory 64`. */
-  public withoutOptions(words: string[], ours: RegExp): string[] {
-    const options = optionsIn(words.slice(0, [...words, "--"].indexOf("--")));
-    return this.isMarkAdded && options.every((word) => ours.test(word))
-      ? super.parseOptions(words).operands
-      : words;
+  public withoutOptions(given: string[], ours: RegExp): string[] {
+    const options = optionsIn(given.slice(0, [...given, "--"].indexOf("--")));
+    return this.isMarkAdded && options.every((arg) => ours.test(arg))
+      ? super.parseOptions(given).operands
+      : given;
   }
 }
 
-function optionsIn(words: readonly string[]): string[] {
-  return words.filter((word) => /^-./.test(word) && !CHOICE.test(word));
+function optionsIn(given: readonly string[]): string[] {
+  return given.filter((arg) => /^-./.test(arg) && !CHOICE.test(arg));
 }
 
 /** Parses `--env`. Commander must not do this, because its errors would print the value, which may be secret. */
@@ -90,9 +90,9 @@ function nextOperand(args: readonly string[], from: number, options: readonly Op
     options.some((one) => one.required && [one.short, one.long].includes(flag));
   const known = ["-h", "--help", ...options.flatMap((one) => [one.short, one.long])];
   for (let at = from; at < args.length && args[at] !== "--"; at++) {
-    const word = args[at] ?? "";
-    if (!word.startsWith("-")) return at;
-    const flags = word.startsWith("--") ? [word] : [...word.slice(1)].map((letter) => `-${letter}`);
+    const arg = args[at] ?? "";
+    if (!arg.startsWith("-")) return at;
+    const flags = arg.startsWith("--") ? [arg] : [...arg.slice(1)].map((letter) => `-${letter}`);
     // After the name, it is for the entrypoint, as in `run --entrypoint sh web -c date`.
     if (from > 0 && !known.includes(flags[0]?.split("=")[0] ?? "")) return at;
     if (flags.findIndex(takesValue) === flags.length - 1) at++;

@@ -46,7 +46,7 @@ export function stackCommand(
 }
 
 /** A command that deploys an edit of the program in phases, with the options of `deploy` that it takes. */
-export function stepCommand(name: string): Command {
+export function phasedCommand(name: string): Command {
   return terraformCommand(name)
     .option("--auto-approve", "do not ask; needed without a terminal")
     .addOption(skipSynthOption());

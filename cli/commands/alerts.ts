@@ -4,7 +4,7 @@ import { Command } from "commander";
 import { ALERTS_TASK } from "../../lib/contracts/monitoring-names";
 import { cluster } from "../../client/cluster/chosen-cluster";
 import { alertmanagerOf, HEARTBEAT, sentAlerts, TEST } from "../../client/cluster/monitoring/alertmanager";
-import type { AskService } from "../../client/cluster/monitoring/ask-service";
+import type { ServiceClient } from "../../client/cluster/monitoring/service-client";
 import { silenceLine, silences } from "../../client/cluster/monitoring/silences";
 import { COMMAND, printReport, type Report } from "../../client/terminal/print";
 import { textTable } from "../../client/terminal/text";
@@ -20,13 +20,13 @@ export const command: Command = new Command("alerts")
   .option("--test", "send a test message to every channel instead")
   .addHelpText("after", HELP)
   .action(async ({ test }: { test?: boolean }) => {
-    const ask = alertmanagerOf(await cluster());
-    printReport(test === true ? await testReport(ask) : alertReport(ask));
+    const request = alertmanagerOf(await cluster());
+    printReport(test === true ? await testReport(request) : alertReport(request));
   });
 
 /** The alerts that fire, each with what to do, and the silences. */
-export function alertReport(ask: AskService): Report {
-  const all = sentAlerts(ask);
+export function alertReport(request: ServiceClient): Report {
+  const all = sentAlerts(request);
   const alerts = all.filter(
     ({ labels, status }) =>
       ![HEARTBEAT, TEST].includes(labels.alertname ?? "") && status.inhibitedBy.length === 0,
@@ -40,20 +40,20 @@ export function alertReport(ask: AskService): Report {
   const isHeard = all.some(({ labels }) => labels.alertname !== TEST);
   const none = isHeard ? "no alert fires" : `no Prometheus has reported yet; see: npx ${COMMAND} status`;
   return {
-    lines: [...(lines.length > 0 ? lines : [none]), ...silences(ask).map(silenceLine)],
+    lines: [...(lines.length > 0 ? lines : [none]), ...silences(request).map(silenceLine)],
     ok: isHeard && alerts.length === 0,
   };
 }
 
 /** Sends the test message, and lists how each channel has taken it. */
-export async function testReport(ask: AskService): Promise<Report> {
-  const channels = channelsOf(ask);
+export async function testReport(request: ServiceClient): Promise<Report> {
+  const channels = channelsOf(request);
   if (channels.length === 0) {
     const line =
       "'alerts' has only a heartbeat, which takes no messages; add a channel, such as mail or webhook";
     return { lines: [line], ok: false };
   }
-  const results = [...(await sendTest(ask, channels))];
+  const results = [...(await sendTest(request, channels))];
   const ok = results.length > 0 && results.every(([, result]) => result === "sent");
   const last = ok
     ? "a second message follows in a few minutes, when the test is resolved"
@@ -81,8 +81,8 @@ type Counts = ReadonlyMap<
 const KINDS: Readonly<Record<string, string>> = { mail: "email", ntfy: "webhook" };
 
 /** The channels that take messages. The heartbeat does not. */
-function channelsOf(ask: AskService): string[] {
-  const receivers = JSON.parse(ask({ path: "/api/v2/receivers" })[0] as string) as { name: string }[];
+function channelsOf(request: ServiceClient): string[] {
+  const receivers = JSON.parse(request({ path: "/api/v2/receivers" })[0] as string) as { name: string }[];
   return receivers.map(({ name }) => name).filter((name) => !SILENT.includes(name));
 }
 
@@ -91,9 +91,9 @@ function channelsOf(ask: AskService): string[] {
  *
  * @returns the result for each channel
  */
-async function sendTest(ask: AskService, channels: readonly string[]): Promise<Map<string, Delivery>> {
-  const heartbeat = sentAlerts(ask).find(({ labels }) => labels.alertname === HEARTBEAT);
-  const before = counts(ask, channels);
+async function sendTest(request: ServiceClient, channels: readonly string[]): Promise<Map<string, Delivery>> {
+  const heartbeat = sentAlerts(request).find(({ labels }) => labels.alertname === HEARTBEAT);
+  const before = counts(request, channels);
   const [startsAt, endsAt] = [-300, 120].map((offset) => new Date(Date.now() + offset * 1000).toISOString());
   const alert = {
     // The heartbeat's labels have the name of the cluster, and the link to the page.
@@ -103,11 +103,11 @@ async function sendTest(ask: AskService, channels: readonly string[]): Promise<M
     startsAt,
     endsAt,
   };
-  ask({ path: "/api/v2/alerts", body: [alert], toAll: true });
+  request({ path: "/api/v2/alerts", body: [alert], toAll: true });
   const deadline = Date.now() + WAIT_SEC * 1000;
   for (;;) {
     await sleep(POLL_MS);
-    const found = deliveries(before, counts(ask, channels));
+    const found = deliveries(before, counts(request, channels));
     if (![...found.values()].includes("no answer") || Date.now() > deadline) return found;
   }
 }
@@ -125,8 +125,8 @@ function deliveries(before: Counts, after: Counts): Map<string, Delivery> {
 }
 
 /** Reads the request counts from the metrics of all replicas. */
-function counts(ask: AskService, channels: readonly string[]): Counts {
-  const text = ask({ path: "/metrics", toAll: true }).join("\n");
+function counts(request: ServiceClient, channels: readonly string[]): Counts {
+  const text = request({ path: "/metrics", toAll: true }).join("\n");
   const isShared = !text.includes("receiver_name=");
   const metrics = [...text.matchAll(/^alertmanager_notification_requests_(failed_)?total\{(.*)\} (\S+)$/gm)];
   const found = new Map<string, { all: number; failed: number; isShared: boolean }>();

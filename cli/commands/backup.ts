@@ -4,7 +4,7 @@ import { EXIT_CODES } from "../../machines/protocol/exit-codes";
 import { cluster } from "../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
 import { machineName } from "../../client/cluster/machine-names";
-import { askPins } from "../../client/cluster/pins";
+import { queryPins } from "../../client/cluster/pins";
 import { fullName } from "../../client/cluster/service-names";
 import { onEach } from "../../client/cluster/ssh/run";
 import { Interrupted, outputOf, type ProgramError } from "../../client/cluster/ssh/stream";
@@ -12,7 +12,7 @@ import { type DeployedVolume, volumeNamed } from "../../client/cluster/volumes/d
 import { repositoryFor, Restic } from "../../client/cluster/volumes/restic";
 import { makeSnapshot } from "../../client/cluster/volumes/snapshots";
 import { identityOf, startVolumeData } from "../../client/cluster/volumes/volume-data";
-import { holdingVolume } from "../../client/cluster/volumes/volume-lock";
+import { withVolumeLock } from "../../client/cluster/volumes/volume-lock";
 import { noteBackup } from "../../client/cluster/volumes/volume-states";
 import { CLUSTER_HELP } from "../command-line/help";
 import { COMMAND, print, progress } from "../../client/terminal/print";
@@ -96,8 +96,8 @@ async function backUp(
     const restic = new Restic(repository);
     await restic.prepare();
     // A backup must also work without masters.
-    const images = imageTags(await askPins(cluster).catch(() => []));
-    return holdingVolume(cluster, volume, { kind: "backup" }, async () =>
+    const images = imageTags(await queryPins(cluster).catch(() => []));
+    return withVolumeLock(cluster, volume, { kind: "backup" }, async () =>
       restic.store(volume, archiveOf(cluster, volume, direct), await identityOf(cluster, volume), images),
     );
   }

@@ -1,10 +1,10 @@
 import { Command } from "commander";
 import { cluster } from "../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
-import { askAny } from "../../client/cluster/launcher";
+import { requestAny } from "../../client/cluster/launcher";
 import { serviceHost } from "../../client/cluster/nodes";
 import {
-  askReplicas,
+  queryReplicas,
   replicasAmong,
   type ReplicaStatus,
   runningReplica,
@@ -25,7 +25,7 @@ export const command: Command = new Command("connect")
   .addHelpText("after", CLUSTER_HELP)
   .action(async (service: string, given: number | undefined, options: { port?: number }) => {
     const deployed = await cluster();
-    const { replica } = runningReplica(replicasAmong(await askReplicas(deployed), service), service);
+    const { replica } = runningReplica(replicasAmong(await queryReplicas(deployed), service), service);
     const remote = given ?? (await onlyPort(deployed, replica));
     const port = options.port ?? (remote < FIRST_FREE_PORT ? remote + 8000 : remote);
     const target = `${serviceHost(replica.service)}:${remote}`;
@@ -33,7 +33,7 @@ export const command: Command = new Command("connect")
   });
 
 async function onlyPort(cluster: DeployedCluster, replica: ReplicaStatus): Promise<number> {
-  const { tcpPorts: ports } = await askAny(cluster, "describe-task", { task: replica.task });
+  const { tcpPorts: ports } = await requestAny(cluster, "describe-task", { task: replica.task });
   const [port] = ports;
   if (port !== undefined && ports.length === 1) return port;
   const declared = port === undefined ? "no port" : `the ports ${ports.join(", ")}`;

@@ -26,7 +26,7 @@ Example:
   $ npx ${COMMAND} image --region eu-west-1`;
 
 /** The subcommands of `docker image`. */
-const DOCKER_WORDS = "build history inspect list ls prune pull push rm tag".split(" ");
+const DOCKER_SUBCOMMANDS = "build history inspect list ls prune pull push rm tag".split(" ");
 
 const { AWS_REGION, AWS_DEFAULT_REGION, TF_VAR_aws_region } = process.env;
 
@@ -64,7 +64,7 @@ async function image(
   named: string | undefined,
   { name, skipSynth, region: given, subnet }: Options,
 ): Promise<void> {
-  if (named !== undefined && DOCKER_WORDS.includes(named) && !existsSync(named))
+  if (named !== undefined && DOCKER_SUBCOMMANDS.includes(named) && !existsSync(named))
     command.error(
       `error: image builds an AMI for AWS. For the images of your containers, run: npx ${COMMAND} images`,
     );

@@ -1,8 +1,8 @@
 import { Command } from "commander";
 import { cluster } from "../../client/cluster/chosen-cluster";
 import { deployedNames } from "../../client/cluster/deployed-names";
-import { askImages, type FolderImage } from "../../client/cluster/image-versions";
-import { askPins } from "../../client/cluster/pins";
+import { queryImages, type FolderImage } from "../../client/cluster/image-versions";
+import { queryPins } from "../../client/cluster/pins";
 import { tagImages } from "../../client/cluster/tag-versions";
 import { CLUSTER_HELP } from "../command-line/help";
 import { COMMAND, print } from "../../client/terminal/print";
@@ -25,7 +25,7 @@ export const command: Command = new Command("images")
 
 async function images(typed: readonly string[], { json = false }): Promise<void> {
   const deployed = await cluster();
-  const [folders, pins] = await Promise.all([askImages(deployed), askPins(deployed)]);
+  const [folders, pins] = await Promise.all([queryImages(deployed), queryPins(deployed)]);
   const names = await deployedNames(deployed, typed);
   const all = [...folders, ...tagImages(pins)].filter(
     ({ users }) => names.length === 0 || users.some(({ name }) => names.includes(name)),

@@ -3,7 +3,7 @@ import { cluster } from "../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
 import { withStartsSuspended } from "../../client/cluster/service-control";
 import {
-  askReplicas,
+  queryReplicas,
   replicaName,
   replicasAmong,
   type ReplicaStatus,
@@ -56,10 +56,10 @@ function signalNumber(text: string): number | undefined {
 async function kill(typed: string[], { signal = KILL, all = false }): Promise<void> {
   // An empty variable in a script must not kill everything.
   if ((typed.length === 0) !== all) throw new Error("name the services that get the signal, or use --all");
-  const number = typed.find((word) => /^-\d+$/.test(word));
+  const number = typed.find((arg) => /^-\d+$/.test(arg));
   if (number !== undefined) throw new Error(`write -s ${number.slice(1)} instead of ${number}`);
   const deployed = await cluster();
-  const replicas = await askReplicas(deployed);
+  const replicas = await queryReplicas(deployed);
   const names = serviceNames(typed, replicas);
   await recordChange(deployed, { action: "kill", names, detail: signalName(signal) });
   for (const service of names) {

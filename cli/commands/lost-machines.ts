@@ -100,8 +100,8 @@ function machinesOf(clusters: readonly string[], place: AwsPlace): AwsMachine[] 
     // all but shutting-down and terminated
     { Name: "instance-state-name", Values: ["pending", "running", "stopping", "stopped"] },
   ];
-  const answer = aws(place, "ec2", "describe-instances", "--filters", JSON.stringify(filters));
-  const { Reservations } = answer as { readonly Reservations: readonly { Instances: AwsMachine[] }[] };
+  const response = aws(place, "ec2", "describe-instances", "--filters", JSON.stringify(filters));
+  const { Reservations } = response as { readonly Reservations: readonly { Instances: AwsMachine[] }[] };
   return Reservations.flatMap(({ Instances }) => Instances);
 }
 

@@ -1,5 +1,5 @@
 import { Command } from "commander";
-import { isTooMuch, masterLosses, readPlan, refusal } from "../inspect/plan-guard";
+import { isTooMuch, masterLosses, readPlan, masterLossRefusal } from "../inspect/plan-guard";
 import { COMMAND, progress } from "../../client/terminal/print";
 import { readText } from "../../lib/contracts/text-file";
 
@@ -28,7 +28,9 @@ export const command: Command = new Command("plan-guard")
 function guard(file: string | undefined, { accept }: { readonly accept?: boolean }): void {
   try {
     const tooMuch = masterLosses(readPlan(readText(file ?? 0))).filter(isTooMuch);
-    process.stderr.write(tooMuch.map((loss) => `plan-guard: ${refusal(loss).join("\n")}\n`).join("\n"));
+    process.stderr.write(
+      tooMuch.map((loss) => `plan-guard: ${masterLossRefusal(loss).join("\n")}\n`).join("\n"),
+    );
     process.exitCode = tooMuch.length === 0 || accept === true ? 0 : 1;
   } catch (error) {
     progress(`plan-guard: ${file ?? "standard input"}: ${(error as Error).message}`);

@@ -1,7 +1,7 @@
 import { Command, Option } from "commander";
 import { cluster } from "../../client/cluster/chosen-cluster";
 import { withAgentNames } from "../../client/cluster/nodes";
-import { askReplicas, replicaName } from "../../client/cluster/replicas";
+import { queryReplicas, replicaName } from "../../client/cluster/replicas";
 import { serviceNames } from "../../client/cluster/service-names";
 import { clusterHelp } from "../command-line/help";
 import { print } from "../../client/terminal/print";
@@ -33,7 +33,7 @@ export const command: Command = new Command("ps")
 
 async function psLines(typed: readonly string[], options: PsOptions): Promise<string[]> {
   const deployed = await cluster();
-  const all = await askReplicas(deployed);
+  const all = await queryReplicas(deployed);
   const services = new Set(serviceNames(typed, all));
   const replicas = newestDefinitions(all.filter(({ service }) => services.has(service)));
   if (options.services) return [...services];

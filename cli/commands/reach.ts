@@ -124,12 +124,12 @@ function reachTasks(folder: string | undefined, typed: ReachOptions): void {
     return clusters.flatMap(linesOf).forEach(print);
   }
   for (const cluster of clusters) {
-    const answers = isOutside
-      ? analysis.answersFromOutside(cluster, to)
-      : analysis.answersOf(cluster, from, to);
+    const results = isOutside
+      ? analysis.resultsFromOutside(cluster, to)
+      : analysis.resultsFromTask(cluster, from, to);
     if (clusters.length > 1) print(`cluster ${cluster.name}:`);
-    answers.flatMap(({ lines }) => lines).forEach(print);
-    if (answers.every(({ outcome }) => outcome === "dropped")) process.exitCode = 1;
+    results.flatMap(({ lines }) => lines).forEach(print);
+    if (results.every(({ outcome }) => outcome === "dropped")) process.exitCode = 1;
   }
 }
 

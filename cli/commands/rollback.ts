@@ -1,10 +1,10 @@
 import { Command } from "commander";
 import { cluster } from "../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
-import { askImages, chooseVersion } from "../../client/cluster/image-versions";
+import { queryImages, chooseVersion } from "../../client/cluster/image-versions";
 import { mastersOf } from "../../client/cluster/launcher";
 import { operating } from "../../client/cluster/operations";
-import { askPins } from "../../client/cluster/pins";
+import { queryPins } from "../../client/cluster/pins";
 import { replicasOf, isStopped } from "../../client/cluster/replicas";
 import { becomesHealthy } from "../../client/cluster/service-control";
 import { membersOf } from "../../client/cluster/service-names";
@@ -44,7 +44,7 @@ export const command: Command = new Command("rollback")
  */
 async function rollback(name: string | undefined, { to }: { to?: string }): Promise<void> {
   const deployed = await cluster();
-  const [folders, pins] = await Promise.all([askImages(deployed), askPins(deployed)]);
+  const [folders, pins] = await Promise.all([queryImages(deployed), queryPins(deployed)]);
   const isImage =
     name === undefined || folders.some((one) => one.name === name) || pins.some(({ tag }) => tag === name);
   const members = isImage ? [] : await deployedMembers(deployed, name);
@@ -52,27 +52,27 @@ async function rollback(name: string | undefined, { to }: { to?: string }): Prom
     name !== undefined && members.length > 0
       ? applicationImages(folders, pins, name, members)
       : chooseImages(folders, pins, name);
-  const steps = images.flatMap((one) => one.users.map((user) => ({ user, ...chooseVersion(one, to) })));
-  steps.sort((one, other) => Number(one.user.isJob) - Number(other.user.isJob));
-  if (steps.some(({ user }) => user.isJob))
+  const switches = images.flatMap((one) => one.users.map((user) => ({ user, ...chooseVersion(one, to) })));
+  switches.sort((one, other) => Number(one.user.isJob) - Number(other.user.isJob));
+  if (switches.some(({ user }) => user.isJob))
     progress("note: a job uses this image too; if it has migrated your data, that is not undone");
-  const names = steps.map(({ user }) => user.name);
-  if (!(await operating(deployed, { kind: "rollback", names }, () => switchAll(deployed, steps)))) return;
+  const names = switches.map(({ user }) => user.name);
+  if (!(await operating(deployed, { kind: "rollback", names }, () => switchAll(deployed, switches)))) return;
   if (images.some((one) => "isTag" in one)) print("This holds until the next deploy --pull.");
-  else if (steps[0]?.image !== images[0]?.versions[0]?.image)
+  else if (switches[0]?.image !== images[0]?.versions[0]?.image)
     print("This holds until you deploy a change of the folder or of these tasks, or replace a master.");
 }
 
-interface Step {
+interface ImageSwitch {
   readonly user: { readonly name: string; readonly image: string; readonly isJob?: boolean };
   readonly image: string;
   readonly tag: string;
 }
 
 /** @returns false if a service has returned to its last version */
-async function switchAll(deployed: DeployedCluster, steps: readonly Step[]): Promise<boolean> {
+async function switchAll(deployed: DeployedCluster, switches: readonly ImageSwitch[]): Promise<boolean> {
   const by = newSignature();
-  for (const { user, image, tag } of steps) {
+  for (const { user, image, tag } of switches) {
     if (tag === "unknown")
       warn(
         `the earlier digest of ${image} is not known, so ${user.name} gets the image that its agent has for that tag`,

@@ -27,16 +27,18 @@ export const command: Command = new Command("silence")
   .addHelpText("after", CLUSTER_HELP)
   .action(async (typed: string, options: { for: number; end?: boolean }) => {
     const deployed = await cluster();
-    const ask = alertmanagerOf(deployed);
+    const request = alertmanagerOf(deployed);
     const what = await subjectOf(deployed, typed);
     const { chosen = PRODUCTION } = deployed.scope ?? {};
     if (chosen !== PRODUCTION && !isInScope(deployed, what))
       throw new Error(
         `${chosen} shares production's monitoring, so name one of its own services, jobs or volumes`,
       );
-    if (!options.end) print(silence(ask, { what, seconds: options.for, by: userName() }));
+    if (!options.end) print(silence(request, { what, seconds: options.for, by: userName() }));
     else
-      print(endSilences(ask, what) === 0 ? `${what} was not silenced` : `the silence of ${what} has ended`);
+      print(
+        endSilences(request, what) === 0 ? `${what} was not silenced` : `the silence of ${what} has ended`,
+      );
   });
 
 /** The full name, if this is the short name of a service, job or volume. */

@@ -20,11 +20,11 @@ export const command: Command = new Command("ssh")
   .argument("<node>", "its name, such as master-1 or agent-2, or its address")
   .argument("[command...]", "put -- before a command with options")
   .addHelpText("after", HELP)
-  .action(async (node: string, words: string[]) => {
+  .action(async (node: string, args: string[]) => {
     const deployed = await cluster();
     const login = sshArgs(deployed, await hostOf(deployed, node), "own");
     // The arguments may be options of ssh, such as -L.
-    const { status } = spawnSync("ssh", [...login, ...words], { stdio: "inherit" });
+    const { status } = spawnSync("ssh", [...login, ...args], { stdio: "inherit" });
     if (status === SSH_COULD_NOT_CONNECT) explainFailedSsh(login);
     process.exitCode = status ?? 2;
   });

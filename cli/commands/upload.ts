@@ -44,7 +44,7 @@ async function upload(project: DeployedProject, overwrite: readonly string[]): P
   if (uploads.length === 0)
     throw new Error(`the stack ${project.stack} uploads no files into a deployed volume`);
   const manifests = uploads.map(({ manifest }) => manifest);
-  const places = overwrite.map((given) => placeOf(given, manifests));
+  const places = overwrite.map((given) => uploadLocation(given, manifests));
   for (const { manifest, host, directory } of uploads) {
     const own = places.filter(({ upload }) => upload === manifest).map(({ inVolume }) => inVolume);
     if (own.length > 0 || places.length === 0)
@@ -63,7 +63,7 @@ async function upload(project: DeployedProject, overwrite: readonly string[]): P
  *
  * @throws Error if none has it, or those of several volumes do
  */
-export function placeOf<Upload extends Pick<UploadManifest, "name" | "source" | "root" | "folder">>(
+export function uploadLocation<Upload extends Pick<UploadManifest, "name" | "source" | "root" | "folder">>(
   given: string,
   uploads: readonly Upload[],
 ): { upload: Upload; inVolume: string } {

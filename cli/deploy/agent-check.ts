@@ -35,9 +35,9 @@ export function targetsBesideAgentCheck(plan: Plan, template: Template): string[
 /** The resources that a plan keeps or creates, apart from some and all that wait for those; none if nothing is left out. */
 export function targetsBeside(addresses: readonly string[], plan: Plan, template: Template): string[] {
   if (addresses.length === 0) return [];
-  const held = withDependents(dependenciesOf(template), addresses);
+  const excluded = withDependents(dependenciesOf(template), addresses);
   return (plan.resource_changes ?? [])
     .filter(({ change }) => change.actions.join() !== "delete")
     .map(({ address }) => address)
-    .filter((address) => !held.has(blockOf(address)));
+    .filter((address) => !excluded.has(blockOf(address)));
 }

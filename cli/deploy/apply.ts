@@ -1,7 +1,7 @@
 /** The phases that `deploy` and `destroy` share: show a plan, ask, and apply it. */
 import { createInterface } from "node:readline/promises";
 import { forgetSessions } from "../../client/cluster/launcher";
-import { keepingCopy } from "../../client/cluster/state-copy";
+import { withStateUpload } from "../../client/cluster/state-copy";
 import { print } from "../../client/terminal/print";
 import { withConstructPaths } from "../../client/stacks/template";
 import { applyLine } from "../../client/terraform/apply-line";
@@ -10,8 +10,8 @@ import { startProgress } from "./progress";
 import { sendRawLine } from "../../client/terraform/raw-lines";
 import type { Session, SessionOptions } from "./session";
 import type { PlannedStack, StackRunner } from "../../client/terraform/stack-runner";
-import { askAgents, askMasters, type DeployPlan, summarize, summaryLines } from "./summary";
-import type { askCluster } from "./summary/masters";
+import { previewUploads, fetchDeclarations, type DeployPlan, summarize, summaryLines } from "./summary";
+import type { queryCluster } from "./summary/masters";
 
 /** Options of commands that change something. */
 export interface ApplyOptions extends SessionOptions {
@@ -22,10 +22,10 @@ export interface ApplyOptions extends SessionOptions {
 export async function showPlan(
   planned: DeployPlan,
   { verbose }: SessionOptions,
-  ask?: typeof askCluster,
+  query?: typeof queryCluster,
 ): Promise<void> {
   if (verbose) planned.lines.map(withConstructPaths(planned.template)).forEach(print);
-  const summary = summarize(planned, await askMasters(planned, ask), await askAgents(planned));
+  const summary = summarize(planned, await fetchDeclarations(planned, query), await previewUploads(planned));
   const left = planned.leftovers?.flatMap(({ lines }) => lines) ?? [];
   if (planned.plan !== undefined || left.length === 0) summaryLines(planned.name, summary).forEach(print);
   left.forEach(print);
@@ -53,7 +53,7 @@ export async function confirm(
  * @param onLine called with each line of Terraform's output
  */
 export const applyPlan: typeof applyWithProgress = (session, runner, ...rest) =>
-  keepingCopy(runner.name, () => applyWithProgress(session, runner, ...rest));
+  withStateUpload(runner.name, () => applyWithProgress(session, runner, ...rest));
 
 async function applyWithProgress(
   { stop }: Pick<Session, "stop">,

@@ -14,7 +14,7 @@ import { checkImages } from "./missing-images";
 import { moveStates } from "./move-states";
 import { ofOtherProfiles, refuseMoreThanTasks, withOtherProfiles } from "./other-profiles";
 import { needsMigration, type PlanOptions, StackPlanner } from "./plan-stack";
-import { applyPreparedFirst, type PlanSteps } from "./prepare-first";
+import { applyPreparedFirst, type PlanActions } from "./prepare-first";
 import { Results } from "./progress/results";
 import { withPromotion } from "./promotion";
 import { restartFollowers } from "./pull/followers";
@@ -62,12 +62,12 @@ async function deployNamed(names: readonly string[], options: DeployOptions): Pr
   if (options.start === false) flags.push("--no-start");
   if (options.promotion !== undefined) flags.push("--from", options.promotion.from);
   const choice = readChoice(names);
-  const words = [
+  const args = [
     "deploy",
     ...(choice.services.size > 0 || projectEnvironments(".") ? names.map(shellWord) : []),
     ...flags,
   ].join(" ");
-  const again = options.forRun ? "your command" : `npx ${COMMAND} ${words}`;
+  const again = options.forRun ? "your command" : `npx ${COMMAND} ${args}`;
   const afterStop = `${AFTER_STOP}\nTo continue, run ${again} again`;
   await inSession(names, { ...options, stacks: choice.stacks }, afterStop, async (session) => {
     // A recovery cannot end without a pull if a registry has deleted the image that its backup names.
@@ -108,9 +108,9 @@ export async function deployStacks(
   const early = planEarly(planner, known, signal);
   const deployPlan = async (runner: StackRunner, planned: DeployPlan): Promise<void> => {
     if (planned.plan === undefined) return deployUnchanged(planned, options, signal);
-    const steps: PlanSteps = {
+    const actions: PlanActions = {
       approve: async (part) => {
-        await showPlan(part, options, planner.moves.askOnce);
+        await showPlan(part, options, planner.moves.queryOnce);
         await early.drop();
         if (part.origin?.refusal !== undefined) throw new Error(part.origin.refusal);
         if (options.forRun) refuseMoreThanTasks(part, commandLine(names, options));
@@ -122,10 +122,10 @@ export async function deployStacks(
         planner.moves.changed();
       },
     };
-    await steps.approve(planned);
+    await actions.approve(planned);
     await (planner.isPart(runner)
-      ? steps.apply(planned)
-      : applyPreparedFirst(runner, planned, steps, signal));
+      ? actions.apply(planned)
+      : applyPreparedFirst(runner, planned, actions, signal));
     await afterApply(planned);
     results.changed(runner.name);
   };

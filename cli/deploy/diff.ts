@@ -7,7 +7,7 @@ import { moveStates } from "./move-states";
 import { needsMigration, type PlanOptions, StackPlanner } from "./plan-stack";
 import { withPromotion } from "./promotion";
 import { inSession, type Session, type SessionOptions } from "./session";
-import { askAgents, askMasters, summarize } from "./summary";
+import { previewUploads, fetchDeclarations, summarize } from "./summary";
 
 /** Exit code if a deploy would change something, as with `terraform plan -detailed-exitcode`. */
 const WOULD_CHANGE = 2;
@@ -64,7 +64,9 @@ async function diffStacks(session: Session, choice: Choice, options: DiffOptions
       after,
       ...(movesState && { movesState }),
       ...(migrates(stack.name) && { migration: migration?.lines }),
-      ...(planned && options.json && summarize(planned, await askMasters(planned), await askAgents(planned))),
+      ...(planned &&
+        options.json &&
+        summarize(planned, await fetchDeclarations(planned), await previewUploads(planned))),
     });
     if (options.json || migrates(stack.name)) continue;
     const others = after.join(" and ");

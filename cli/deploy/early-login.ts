@@ -11,7 +11,7 @@ import { recordsFolder } from "../../client/cluster/ssh/records";
 import { sshArgs } from "../../client/cluster/ssh/ssh-args";
 import { declaredClusters, type LoginOptions } from "../../client/cluster/state-copy/declared-clusters";
 import { needsAgent, readKey } from "../../client/ssh-keys/read-key";
-import { findHeld, ignoresAgents } from "../../client/ssh-keys/user-agents";
+import { findAgentKey, ignoresAgents } from "../../client/ssh-keys/user-agents";
 
 /** How long after their start a command still waits for these logins, in milliseconds. */
 const LOGIN_MS = 3_000;
@@ -44,7 +44,7 @@ export function canLogInEarly(cluster: DeployedCluster): boolean {
 
 function needsNoPassphrase(file: string): boolean {
   const key = readKey(file);
-  return key === undefined || !needsAgent(key) || ignoresAgents() || findHeld(key) !== undefined;
+  return key === undefined || !needsAgent(key) || ignoresAgents() || findAgentKey(key) !== undefined;
 }
 
 /** @returns for each login, a function that finds out whether it is still under way */

@@ -4,7 +4,7 @@ import { mastersOf } from "../../client/cluster/launcher";
 import { withKeyAgents } from "../../client/cluster/ssh/key-agent";
 import { progress } from "../../client/terminal/print";
 import { printable } from "../../client/terminal/text";
-import { stepEventIn } from "../../client/terraform/apply-line";
+import { provisionerEventIn } from "../../client/terraform/apply-line";
 import { deployedClusters } from "./deployed-clusters";
 import { type DeployedStack, unchangedIn } from "./service-check";
 
@@ -16,7 +16,7 @@ export class JobCapacity {
 
   /** Takes a line of the output of an apply. */
   public hear(line: string): void {
-    this.hasHeard ||= stepEventIn(line)?.lacksRoom === true;
+    this.hasHeard ||= provisionerEventIn(line)?.lacksRoom === true;
   }
 
   /** @throws Error if one of them is a scheduled backup. Masters that do not answer are no error, because the deploy has succeeded */
@@ -39,12 +39,12 @@ export class JobCapacity {
     const lines: string[] = [];
     for (const output of await deployedClusters({ folder }, signal))
       if (tasks.some(({ cluster }) => cluster === output.name))
-        lines.push(...(await this.askMasters(await withKeyAgents(clusterOf(output, folder)), signal)));
+        lines.push(...(await this.queryMasters(await withKeyAgents(clusterOf(output, folder)), signal)));
     return lines;
   }
 
   /** The lines of the first master that answers. */
-  private async askMasters(cluster: DeployedCluster, signal: AbortSignal): Promise<string[]> {
+  private async queryMasters(cluster: DeployedCluster, signal: AbortSignal): Promise<string[]> {
     signal.throwIfAborted();
     const found = await mastersOf(cluster)
       .any("job-capacity", {})

@@ -1,6 +1,6 @@
 /** Looks up the images of tasks before the first deploy of their cluster, which would otherwise fail only after it has set up all machines. */
 import type * as Existence from "../../client/cluster/artifacts/existence";
-import { listOf, stepInput, type Template } from "../../client/stacks/template";
+import { listOf, provisionerInput, type Template } from "../../client/stacks/template";
 import type { PlannedStack } from "../../client/terraform/stack-runner";
 import { FOLDER_REGISTRY } from "../../lib/contracts/image-build";
 import { parseImageName } from "../../lib/contracts/image-name";
@@ -35,12 +35,12 @@ export function checkImages(
   // Most deploys never load that code.
   const existence = require("../../client/cluster/artifacts/existence") as typeof Existence;
   const byImage = [...Map.groupBy(pullingTasks(stacks, clusters), ({ spec }) => spec.image as string)];
-  const answers = (lookUp ?? existence.lookUp)(
+  const responses = (lookUp ?? existence.lookUp)(
     byImage.map(([image]) => ({ route: { kind: "image", image } })),
   );
-  const linesOf = (answer: Existence.Existence) =>
+  const linesOf = (response: Existence.Existence) =>
     byImage
-      .filter((_, index) => answers[index] === answer)
+      .filter((_, index) => responses[index] === response)
       .map(([image, tasks]) => `${tasks.map(({ name }) => name).join(", ")}: ${image}`);
   const missing = linesOf("missing").map((line) => `  ${line}`);
   if (missing.length === 0)
@@ -55,7 +55,7 @@ export function checkImages(
 function newClusters(changes: readonly Change[]): string[] {
   return changes
     .filter(({ action, isTainted }) => action === "create" || (action === "replace" && isTainted))
-    .flatMap(({ block, cluster = [] }) => (stepInput(block, "check-downloads") ? cluster : []));
+    .flatMap(({ block, cluster = [] }) => (provisionerInput(block, "check-downloads") ? cluster : []));
 }
 
 /** The tasks of some clusters whose images must be in their registries before the deploy. */

@@ -60,9 +60,10 @@ export async function moveStates(
         refuseSharedPlace(folder, backend, workspace);
       moves.push({ name, folder, store, copies: await copiesFor(folder, old, store) });
     }
-    const kept = moves.filter(({ copies }) => !mayWrite && copies.length > 0);
-    for (const move of moves) if (!kept.includes(move)) await carryOut(move.folder, move.store, move.copies);
-    return kept.map(({ name }) => name);
+    const unmoved = moves.filter(({ copies }) => !mayWrite && copies.length > 0);
+    for (const move of moves)
+      if (!unmoved.includes(move)) await carryOut(move.folder, move.store, move.copies);
+    return unmoved.map(({ name }) => name);
   } finally {
     for (const store of stores) store.close();
   }
@@ -75,7 +76,7 @@ function refuseSharedPlace(folder: string, backend: Backend, workspace: string):
     const itsPlace = statePlace(path.join(folder, "..", other), backendOf(template), workspace);
     if (other === path.basename(folder) || !isDeepStrictEqual(place, itsPlace)) continue;
     throw new Error(
-      `${nameOf(folder, workspace)} and ${other} would keep their states in the same place, so no state was moved; ` +
+      `${stateName(folder, workspace)} and ${other} would keep their states in the same place, so no state was moved; ` +
         "give each stack its own place in its backend, such as another path or key",
     );
   }
@@ -92,7 +93,7 @@ async function copiesFor(
   if (conflict?.there !== undefined) {
     throw new Error(
       [
-        `${nameOf(folder, conflict.workspace)}: the new backend has another state already, so no state was moved`,
+        `${stateName(folder, conflict.workspace)}: the new backend has another state already, so no state was moved`,
         `  old place: ${described(conflict.old)}`,
         `  new place: ${described(conflict.there)}`,
         "To keep both, undo the change of the backend, or choose a place that is free.",
@@ -109,7 +110,7 @@ async function copiesFor(
 
 async function carryOut(folder: string, store: StateStore, copies: readonly Copy[]): Promise<void> {
   for (const { workspace, old, there } of copies) {
-    const name = nameOf(folder, workspace);
+    const name = stateName(folder, workspace);
     // two copies of one state may both have been deployed, and the lower serial may list resources of its own
     if (there !== undefined && resourceIds(there).length > 0) {
       const backup = path.join(folder, `replaced-${workspace}-${there.serial}.tfstate.backup`);
@@ -132,7 +133,7 @@ function onlyByHand(folder: string, reason: string, command: string): Error {
   );
 }
 
-function nameOf(folder: string, workspace: string): string {
+function stateName(folder: string, workspace: string): string {
   return `${path.basename(folder)}${workspace === DEFAULT_WORKSPACE ? "" : ` (workspace ${workspace})`}`;
 }
 

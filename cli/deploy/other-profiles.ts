@@ -1,5 +1,5 @@
 /** `deploy --no-start SERVICE` also installs a Compose service whose profile is not active, so that `run` can use it. */
-import { isStepType } from "../../client/terraform/plan";
+import { isProvisionerType } from "../../client/terraform/plan";
 import type { OutlinedService } from "../../lib/compose/service-outline";
 import { fullName } from "../../client/cluster/service-names";
 import { composeServices } from "../../client/stacks/template";
@@ -23,9 +23,9 @@ export function ofOtherProfiles(names: readonly string[]): OutlinedService[] {
 export async function withOtherProfiles(names: readonly string[], work: () => Promise<void>): Promise<void> {
   const [project, added] = [process.cwd(), ofOtherProfiles(names)];
   if (added.length === 0) return work();
-  const words = added.map(({ application, name }) => `${application}/${name}`);
+  const qualifiedNames = added.map(({ application, name }) => `${application}/${name}`);
   try {
-    synthesize(project, { ...process.env, SYNTH_ADDED_SERVICES: words.join(" ") });
+    synthesize(project, { ...process.env, SYNTH_ADDED_SERVICES: qualifiedNames.join(" ") });
     await work();
   } finally {
     // Otherwise a deploy with --skip-synth would start them.
@@ -36,7 +36,7 @@ export async function withOtherProfiles(names: readonly string[], work: () => Pr
 /** @throws Error with the command that asks, if a plan also changes machines, firewalls, data, or anything in a cloud */
 export function refuseMoreThanTasks(planned: DeployPlan, command: string): void {
   const { machines, openings = [], data, others } = summarize(planned);
-  const foreign = others.filter(({ type }) => !isStepType(type));
+  const foreign = others.filter(({ type }) => !isProvisionerType(type));
   if ([machines, openings, data, foreign].some(({ length }) => length > 0))
     throw new Error(`this plan also changes the cluster, so you must confirm it; run first: ${command}`);
 }

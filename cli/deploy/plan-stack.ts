@@ -1,12 +1,12 @@
 /** The plan of one stack for `deploy` and `diff`, with all that the state alone does not show. */
 import { oldFormats } from "../../client/cluster/old-formats";
 import { clustersWithoutSecret } from "../../client/cluster/state-copy";
-import { type Block, type Template, stepsIn } from "../../client/stacks/template";
+import { type Block, type Template, localProvisionersIn } from "../../client/stacks/template";
 import { TerraformFailure } from "../../client/terraform/run-terraform";
 import type { PlannedStack, StackRunner } from "../../client/terraform/stack-runner";
 import { ERROR_CODES } from "../../lib/contracts/condition-marks";
 import type { Choice } from "./chosen-services";
-import { refuseLostData } from "./kept-data";
+import { refuseLostData } from "./data-guard";
 import { leftAtDeploy } from "./leftovers";
 import { planPart, planUnstarted } from "./part";
 import { withoutRefusals } from "./part/records";
@@ -16,9 +16,9 @@ import type { PromotionOptions } from "./promotion";
 import { findPulls } from "./pull";
 import { checkPulledDatabases } from "./pulled-databases";
 import type { Session } from "./session";
-import { askMasters, type DeployPlan } from "./summary";
+import { fetchDeclarations, type DeployPlan } from "./summary";
 import { type Change, changesOf, resourcesOf, uploadsAmendments } from "./summary/changes";
-import { askKnownImages } from "./summary/images";
+import { fetchKnownImages } from "./summary/images";
 import { isInstalled, type Task, tasksOf } from "./summary/tasks";
 import { UnfinishedMoves } from "./unfinished-moves";
 
@@ -55,7 +55,7 @@ export class StackPlanner {
    * @throws Error if a service would lose its data, unless only a part is deployed: `completed` checks that
    */
   public async first(runner: StackRunner, signal = this.session.stop.signal): Promise<DeployPlan> {
-    if (this.options.start !== false) this.moves.askEarly(runner);
+    if (this.options.start !== false) this.moves.prefetch(runner);
     if (this.isPart(runner)) {
       const lenient = withoutRefusals(runner.template);
       if (lenient === undefined) return runner.plan(false, signal);
@@ -109,8 +109,8 @@ export class StackPlanner {
       ),
       pulls: pulls ? pulled.flatMap((one) => one.pulls) : undefined,
       followers: pulled.flatMap((one) => one.followers ?? []),
-      knownImages: await askKnownImages(planned, changes),
-      leftovers: names ? [] : await leftAtDeploy(planned, this.moves.askOnce, session.stop.signal),
+      knownImages: await fetchKnownImages(planned, changes),
+      leftovers: names ? [] : await leftAtDeploy(planned, this.moves.queryOnce, session.stop.signal),
       pins: pulled.flatMap((one) => one.pins),
       notes: [last, ...pulled].flatMap((one) => one.notes ?? []).concat(ofDatabases),
     };
@@ -131,9 +131,9 @@ async function undoneAmong(
     !isPart && resource.metadata.installs?.isOfWholeUpdate === true;
   const resting = tasks.filter((one) => !isInstalled(one) && !isRepeated(one));
   if (resting.length === 0) return [];
-  const answers = await askMasters(planned);
+  const responses = await fetchDeclarations(planned);
   return resting.flatMap(({ name, resource }) =>
-    answers.get(resource.cluster)?.get(name)?.isUndone ? resource.address : [],
+    responses.get(resource.cluster)?.get(name)?.isUndone ? resource.address : [],
   );
 }
 
@@ -150,7 +150,8 @@ export function repairedResources(template: Template): string[] {
   return resourcesOf(template)
     .filter((one) => {
       const isOurs =
-        stepsIn(one.block).length > 0 || (one.cluster !== undefined && one.block?.provisioner !== undefined);
+        localProvisionersIn(one.block).length > 0 ||
+        (one.cluster !== undefined && one.block?.provisioner !== undefined);
       return uploadsAmendments(one) || (isOurs && "repair" in ((one.block?.triggers ?? {}) as Block));
     })
     .map(({ address }) => address);

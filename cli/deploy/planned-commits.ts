@@ -8,14 +8,14 @@ import {
   readCheckout,
   repositoriesOf,
 } from "../../client/cluster/releases/checkout";
-import { judgeCommits } from "../../client/cluster/releases/older-commit";
+import { evaluateCommits } from "../../client/cluster/releases/older-commit";
 import { readProject, stackFolder } from "../../client/stacks/stack-files";
-import { type Block, stepInput } from "../../client/stacks/template";
+import { type Block, provisionerInput } from "../../client/stacks/template";
 import type { PlannedStack } from "../../client/terraform/stack-runner";
 import type { Sources } from "../../lib/contracts/release-format";
 import { changesOf, resourcesOf } from "./summary/changes";
 import type { PlannedCommit } from "./summary/summary";
-import { askAll, resultsOn } from "./summary/masters";
+import { queryAll, resultsOn } from "./summary/masters";
 import { type Job, tasksOf } from "./summary/tasks";
 
 /** The part of a plan that is about commits. */
@@ -34,7 +34,7 @@ export interface PlannedCommits {
 export async function plannedCommits(
   { plan, template, folder }: PlannedStack,
   included: readonly Pick<Job, "name">[],
-  ask = askAll,
+  query = queryAll,
 ): Promise<PlannedCommits | undefined> {
   if (plan === undefined) return undefined;
   const [changes, memo] = [changesOf(plan, template), inMemory()];
@@ -53,16 +53,16 @@ export async function plannedCommits(
     );
     const names = [...own, ...leaving.map(({ name }) => name)];
     const output = outputs.find(({ name }) => name === cluster);
-    const { successions, ...verdict } = judgeCommits(
+    const { successions, ...decision } = evaluateCommits(
       checkout,
-      await ask(output, folder)("live-commits", { names }),
+      await query(output, folder)("live-commits", { names }),
     );
     const commits = repositoriesOf(checkout).map(({ folder: top, commit }) => ({
       ...commit,
       folder: top,
       live: successions.flatMap(({ repository, live }) => (repository.folder === top ? live : [])),
     }));
-    parts.push({ ...verdict, commits });
+    parts.push({ ...decision, commits });
   }
   if (parts.length === 0) return undefined;
   return {
@@ -86,14 +86,14 @@ export async function refuseOlderCommits(project: string, cluster: DeployedClust
       const checkout = checkoutIn(block, stackFolder(project, name), memo);
       if (checkout === undefined) continue;
       const live = await resultsOn(cluster)("live-commits", { names: [...checkout.tasks.keys()] });
-      const { refusal } = judgeCommits(checkout, live);
+      const { refusal } = evaluateCommits(checkout, live);
       if (refusal !== undefined) throw new Error(refusal);
     }
 }
 
 /** Undefined unless the block is that of the resource `Release`, and one of its folders is in git. */
 function checkoutIn(block: Block | undefined, folder: string, memo: Memo): Checkout | undefined {
-  const sources = stepInput(block, "record-release")?.sources;
+  const sources = provisionerInput(block, "record-release")?.sources;
   const checkout = sources && readCheckout(folder, unescaped(sources), memo);
   return checkout && repositoriesOf(checkout).length > 0 ? checkout : undefined;
 }

@@ -12,7 +12,7 @@ import { type Change, changesOf, isDeleted } from "./summary/changes";
 import { imageItems } from "./summary/images";
 
 /** The callbacks of the command that deploys. */
-export interface PlanSteps {
+export interface PlanActions {
   /** Shows a plan, and throws unless the user confirms it. */
   approve(planned: DeployPlan): Promise<void>;
   apply(planned: DeployPlan): Promise<void>;
@@ -22,17 +22,17 @@ export interface PlanSteps {
 export async function applyPreparedFirst(
   runner: Pick<StackRunner, "plan">,
   confirmed: DeployPlan,
-  steps: PlanSteps,
+  actions: PlanActions,
   signal: AbortSignal,
 ): Promise<void> {
   const targets = preparationsOf(confirmed);
-  if (targets.length === 0) return steps.apply(confirmed);
+  if (targets.length === 0) return actions.apply(confirmed);
   progress(`${confirmed.name}: builds and checks come first, before anything is removed`);
   const known = new Set(actionsOf(confirmed.plan));
   const applyPart = async (part: DeployPlan): Promise<void> => {
     if (part.plan === undefined) return;
-    if (actionsOf(part.plan).some((action) => !known.has(action))) await steps.approve(part);
-    await steps.apply(part);
+    if (actionsOf(part.plan).some((action) => !known.has(action))) await actions.approve(part);
+    await actions.apply(part);
   };
   const needed = withNeeds(dependenciesOf(confirmed.template), targets);
   const requested = (isNeeded: boolean): string[] =>

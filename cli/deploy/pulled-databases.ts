@@ -21,7 +21,7 @@ export type MajorLookup = (images: readonly string[]) => (string | undefined)[];
 export function checkPulledDatabases(
   changes: readonly Change[],
   pulled: readonly Pick<Pulled, "pulls" | "pins">[],
-  lookUp: MajorLookup = askForMajors,
+  lookUp: MajorLookup = fetchMajors,
 ): string[] {
   return pulled.flatMap(({ pulls, pins }) =>
     pulls.flatMap(({ name, cluster, from, to }) => {
@@ -50,10 +50,11 @@ function declaredDatabase(changes: readonly Change[], name: string, cluster?: st
 }
 
 /** As a synth does. Most deploys never load that code. */
-export function askForMajors(images: readonly string[]): (string | undefined)[] {
+export function fetchMajors(images: readonly string[]): (string | undefined)[] {
   const { env } = process;
   if (env.CDKTF_MESOS_IMAGE_LOOKUP === "off") return [];
-  const { askRegistry } = require("../../lib/contracts/lookup/registry") as typeof Registry;
+  const { fetchConfiguration: askRegistry } =
+    require("../../lib/contracts/lookup/registry") as typeof Registry;
   const { converse } = require("../../lib/contracts/lookup/requests") as typeof Requests;
   const { storedLogins } = require("../../lib/contracts/lookup/local-builders") as typeof Builders;
   const loginFor = storedLogins(env);

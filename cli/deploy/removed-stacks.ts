@@ -69,7 +69,7 @@ export async function removedStacks(
       const states = [...(await read(stack))].filter(([, state]) => resourceIds(state).length > 0);
       if (states.length === 0) forgetStack(project, stack.name);
       else {
-        const found = judge(project, stack.name, states, await (declared ??= readDeclared()));
+        const found = evaluateRemoval(project, stack.name, states, await (declared ??= readDeclared()));
         if (found.notice.length > 0) removed.push({ ...listed, ...found });
       }
     } catch (error) {
@@ -95,7 +95,7 @@ function onlyInFiles(project: string, known: readonly KnownStack[]): KnownStack[
  *
  * @param declared the states of the program's stacks
  */
-function judge(
+function evaluateRemoval(
   project: string,
   name: string,
   states: readonly (readonly [workspace: string, State])[],

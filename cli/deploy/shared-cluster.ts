@@ -5,7 +5,7 @@ import { COMMAND } from "../../client/terminal/print";
 import type { PlannedStack } from "../../client/terraform/stack-runner";
 import { PRODUCTION } from "../../lib/contracts/environment-format";
 import { deployedClusters } from "./deployed-clusters";
-import { askCluster } from "./summary/masters";
+import { queryCluster } from "./summary/masters";
 
 /**
  * Only the masters know the previews that other computers have deployed. If they do not answer, the destroy goes on.
@@ -18,7 +18,7 @@ export async function refuseDeployedEnvironments(planned: PlannedStack, signal: 
   const created = createdClusters(planned.template);
   for (const output of await deployedClusters(planned, signal)) {
     if (!created.includes(output.name ?? "")) continue;
-    const tasks = [...((await askCluster(output, planned.folder))?.keys() ?? [])];
+    const tasks = [...((await queryCluster(output, planned.folder))?.keys() ?? [])];
     const others = environmentsAmong(record.names, tasks);
     if (others.length === 0) continue;
     const commands = others.map((name) => `\n  npx ${COMMAND} destroy ${name}`).join("");

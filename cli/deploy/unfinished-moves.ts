@@ -15,8 +15,8 @@ import { canLogInEarly } from "./early-login";
 import type { Session } from "./session";
 import type { PlannedStack } from "../../client/terraform/stack-runner";
 import { type Change, changesOf, resourcesOf, stopsTasks, uploadsAmendments } from "./summary/changes";
-import type { Answers, Declarations } from "./summary/declarations";
-import { askCluster } from "./summary/masters";
+import type { DeclarationsByCluster, Declarations } from "./summary/declarations";
+import { queryCluster } from "./summary/masters";
 import { leftBy } from "./summary/moves";
 import { scaledByHand } from "./summary/scales";
 import { installedIn, stoppedBy } from "./summary/tasks";
@@ -31,7 +31,7 @@ export class UnfinishedMoves {
   private readonly warnings = new Map<string, string>();
   private readonly stopped = new Set<string>();
   /** The responses, by the masters that were queried. */
-  private readonly asked = new Map<string, Promise<Declarations | undefined>>();
+  private readonly cache = new Map<string, Promise<Declarations | undefined>>();
 
   constructor(private readonly session: Pick<Session, "project" | "all" | "stop">) {
     this.program = new Map(
@@ -44,24 +44,24 @@ export class UnfinishedMoves {
 
   /** The resources to replace, so that a stack takes back its tasks, and gives them the declared number of replicas. */
   public async toReplace(planned: PlannedStack): Promise<string[]> {
-    const answers = await this.ask(planned);
-    if (answers.size === 0) return [];
+    const responses = await this.query(planned);
+    if (responses.size === 0) return [];
     const changes = changesOf(planned.plan ?? {}, planned.template);
-    const scaled = scaledByHand(this.program.get(planned.name) ?? [], answers, changes);
+    const scaled = scaledByHand(this.program.get(planned.name) ?? [], responses, changes);
     // Nothing moves in a program with one stack.
     if (this.program.size === 1) return scaled;
     for (const change of changes)
       if (change.action === "destroy") this.stopped.add(`${change.cluster}/${stoppedBy(change)}`);
-    for (const { cluster = "", name, stack } of abandoned(this.program, answers)) {
+    for (const { cluster = "", name, stack } of abandoned(this.program, responses)) {
       const options = ` --stack ${shellWord(planned.name)} --cluster ${shellWord(cluster)}`;
       this.warnings.set(`${cluster}/${name}`, leftRemark(name, stack, options));
     }
-    return [...toTakeBack(planned.name, this.program, answers, changes), ...scaled];
+    return [...toTakeBack(planned.name, this.program, responses, changes), ...scaled];
   }
 
   /** Forgets the masters' responses, after an apply. */
   public changed(): void {
-    this.asked.clear();
+    this.cache.clear();
   }
 
   /** Names the tasks that no stack owns or declares. It does not stop them: another program may be about to take them over. */
@@ -70,35 +70,35 @@ export class UnfinishedMoves {
   }
 
   /** Begins to ask the masters in a stack's local state, so that they answer while Terraform plans. */
-  public askEarly({ name, folder }: Pick<PlannedStack, "name" | "folder">): void {
+  public prefetch({ name, folder }: Pick<PlannedStack, "name" | "folder">): void {
     const used = this.clustersOf(name);
     if (used.length === 0) return;
     try {
       for (const output of ownOutputs((outputsInLocalState(folder) ?? {}) as StackOutputs))
         if (used.includes(output.name) && canLogInEarly(clusterOf(output, folder)))
-          void this.askOnce(output, folder);
+          void this.queryOnce(output, folder);
     } catch {
       // The plan reports a damaged state.
     }
   }
 
   /** Asks the masters of a cluster, unless they were asked since the last apply. */
-  public readonly askOnce: typeof askCluster = (output, folder) => {
+  public readonly queryOnce: typeof queryCluster = (output, folder) => {
     const masters = output.masters.map(({ host, instance_id: id }) => [host, id]);
     const key = JSON.stringify([output.name, masters, output.bastion]);
-    const answer = this.asked.get(key) ?? askCluster(output, folder);
-    this.asked.set(key, answer);
-    return answer;
+    const response = this.cache.get(key) ?? queryCluster(output, folder);
+    this.cache.set(key, response);
+    return response;
   };
 
-  private async ask({ name, folder, plan }: PlannedStack): Promise<Answers> {
+  private async query({ name, folder, plan }: PlannedStack): Promise<DeclarationsByCluster> {
     const used = this.clustersOf(name);
     if (used.length === 0) return new Map();
     const clusters = await deployedClusters({ folder, plan }, this.session.stop.signal);
-    const answers = clusters
+    const responses = clusters
       .filter((output) => used.includes(output.name))
-      .map(async (output) => [output.name, await this.askOnce(output, folder)] as const);
-    return new Map(await Promise.all(answers));
+      .map(async (output) => [output.name, await this.queryOnce(output, folder)] as const);
+    return new Map(await Promise.all(responses));
   }
 
   private clustersOf(stack: string): (string | undefined)[] {
@@ -114,7 +114,7 @@ export class UnfinishedMoves {
 export function toTakeBack(
   stack: string,
   program: Program,
-  answers: Answers,
+  responses: DeclarationsByCluster,
   changes: readonly Change[],
 ): string[] {
   const planned = installedIn(changes);
@@ -122,7 +122,7 @@ export function toTakeBack(
   const tasks = resources.filter((resource) => {
     const [name, { cluster }] = [resource.metadata.installs?.name, resource];
     if (name === undefined) return false;
-    const others = (answers.get(cluster)?.get(name)?.owners ?? []).filter((one) => one.stack !== stack);
+    const others = (responses.get(cluster)?.get(name)?.owners ?? []).filter((one) => one.stack !== stack);
     const hasGivenUp = (claim: (typeof others)[number]) =>
       program.has(claim.stack) ? !declares(program.get(claim.stack), cluster, name) : claim.hasLeft;
     return others.length > 0 && others.every(hasGivenUp);
@@ -139,9 +139,9 @@ export function toTakeBack(
 /** The tasks that have left a stack, and that no stack of the program declares. */
 export function abandoned(
   program: Program,
-  answers: Answers,
+  responses: DeclarationsByCluster,
 ): { cluster?: string; name: string; stack: string }[] {
-  return [...answers].flatMap(([cluster, declarations]) =>
+  return [...responses].flatMap(([cluster, declarations]) =>
     [...(declarations?.values() ?? [])].flatMap((declaration) => {
       const [{ name }, stack] = [declaration, leftBy(declaration)];
       if (stack === undefined || [...program.values()].some((one) => declares(one, cluster, name))) return [];

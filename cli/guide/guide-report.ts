@@ -47,10 +47,10 @@ export function junitReport({ file, seconds, steps }: GuideReport): string {
 function testCase(step: StepReport, file: string): string {
   const { phase, title, line, seconds } = step;
   const name = xml(`${title} (line ${line})`);
-  return `<testcase classname="${phase}" name="${name}" file="${xml(file)}" time="${seconds}">${verdict(step)}</testcase>`;
+  return `<testcase classname="${phase}" name="${name}" file="${xml(file)}" time="${seconds}">${resultElement(step)}</testcase>`;
 }
 
-function verdict({ outcome, exitCode, output = "" }: StepReport): string {
+function resultElement({ outcome, exitCode, output = "" }: StepReport): string {
   if (outcome === "passed") return "";
   if (outcome === "skipped") return "<skipped/>";
   return `<failure message="${outcome}, exit code ${exitCode}">${xml(output)}</failure>`;

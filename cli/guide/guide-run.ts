@@ -11,7 +11,7 @@ export interface GuideRunOptions extends StepShellOptions {
 const QUIET_MS = 60_000;
 
 /** Number of characters of a step's output that are kept for a report. */
-const KEPT_OUTPUT = 8_000;
+const REPORTED_OUTPUT = 8_000;
 
 const CREATES = "create-infrastructure";
 const DESTROYS = "destroy-infrastructure";
@@ -140,7 +140,7 @@ export class GuideRun {
 
   private hear(text: string): void {
     this.lastOutput = Date.now();
-    this.output = `${this.output}${text}`.slice(-KEPT_OUTPUT);
+    this.output = `${this.output}${text}`.slice(-REPORTED_OUTPUT);
     this.options.write(text);
   }
 

@@ -95,15 +95,15 @@ class Parser {
 
   private readMarker(line: string, number: number): void {
     const [, kind, parameters = "", closed] = MARKER.exec(line) ?? [];
-    const words = parameters.split(/\s+/).filter((word) => word !== "");
+    const tokens = parameters.split(/\s+/).filter((token) => token !== "");
     const must = (rule: string) => failure(number, `a marker must ${rule}, got ${JSON.stringify(line)}`);
     if (!MARKER.test(line)) throw must("start its line and be spelled <!-- deploy-doc-… -->");
     if (closed === undefined && kind !== "hidden") throw must("end in --> unless it is deploy-doc-hidden");
     if (closed !== undefined && kind === "hidden")
       throw must("have its --> on the line after the hidden commands");
     if (kind === "end") this.close(number);
-    else if (kind === undefined) this.note(words, number);
-    else this.start(words[0] ?? "", number, kind === "hidden");
+    else if (kind === undefined) this.note(tokens, number);
+    else this.start(tokens[0] ?? "", number, kind === "hidden");
   }
 
   /** Reads a marker that stands alone, without an end marker. */
@@ -177,8 +177,8 @@ class Parser {
   }
 }
 
-function isPhase(word: string): word is Phase {
-  return (PHASES as readonly string[]).includes(word);
+function isPhase(token: string): token is Phase {
+  return (PHASES as readonly string[]).includes(token);
 }
 
 function failure(line: number, message: string): Error {

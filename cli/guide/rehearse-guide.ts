@@ -84,7 +84,7 @@ async function play(
     SHOP_URL: shop.url,
     ...urlEnvironment(shop.url),
     // the guide calls cdktf by itself
-    NODE_OPTIONS: CDKTF_PRELOADS.map((word) => JSON.stringify(word)).join(" "),
+    NODE_OPTIONS: CDKTF_PRELOADS.map((arg) => JSON.stringify(arg)).join(" "),
   };
   const all = { ...process.env, ...presets };
   const env = guideEnvironment(all, guide.requiredVariables, [...others, ...Object.keys(presets)]);

@@ -125,11 +125,11 @@ function sshUserOf(template: Template): string {
 function artifactUpload(template: Template, folder: string): object[] {
   if ([...metadataOf(template).values()].some(({ lacksArtifacts }) => lacksArtifacts))
     throw new Error(UNUSABLE_FOLDER);
-  for (const steps of provisionersOf(template)) {
-    const last = steps.map(({ file }) => dirname(file?.destination ?? "")).lastIndexOf(SAVED_UPLOADS);
+  for (const provisioners of provisionersOf(template)) {
+    const last = provisioners.map(({ file }) => dirname(file?.destination ?? "")).lastIndexOf(SAVED_UPLOADS);
     if (last < 0) continue;
     // The next provisioner checks the files, and moves them into place.
-    return steps.slice(0, last + 2).flatMap(({ file, "remote-exec": shell }): object[] => {
+    return provisioners.slice(0, last + 2).flatMap(({ file, "remote-exec": shell }): object[] => {
       if (file)
         return [
           { file: { source: resolve(folder, folderPath(file.source ?? "")), destination: file.destination } },

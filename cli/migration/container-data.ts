@@ -102,11 +102,14 @@ function wantedCopies(
   volumes: readonly string[],
 ): (Copy & { readonly to: DataFolder })[] {
   const mounted = mountedPaths(old.definition);
-  const wasKept = (path: string) =>
+  const wasRetained = (path: string) =>
     mounted.some((folder) => isWithin(path, folder)) ||
     (mounted.includes(IMAGE_VOLUMES_PATH) && !volumes.includes(path) && container.volumes?.includes(path));
   const isNew = ({ path, kind, isReadOnly }: DataMount) =>
-    !isReadOnly && kind !== "file" && !wasKept(path) && (volumes.includes(path) || !followsImage(now, path));
+    !isReadOnly &&
+    kind !== "file" &&
+    !wasRetained(path) &&
+    (volumes.includes(path) || !followsImage(now, path));
   const ofMounts = now.mounts
     .filter(isNew)
     .map(({ path, volume, folder }) => ({ container, path, to: { volume, folder } }));

@@ -54,11 +54,11 @@ export function graceIn({ kill_policy: policy = {} }: Definition): number {
 
 /** The paths at which a container has volumes, files or a tmpfs. */
 export function mountedPaths(definition: Definition): string[] {
-  const steps = settingIn(definition, "MOUNTS")?.split("\n") ?? [];
+  const mounts = settingIn(definition, "MOUNTS")?.split("\n") ?? [];
   return [
     ...(definition.container?.volumes ?? []).map(({ container_path: path }) => path),
     ...(definition.container_spec?.mounts ?? []).map(({ path }) => path),
-    ...steps.flatMap((line) => line.split("\t")[3] ?? []),
+    ...mounts.flatMap((line) => line.split("\t")[3] ?? []),
   ];
 }
 

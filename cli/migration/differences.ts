@@ -1,7 +1,7 @@
 /** Compares the tasks of an old cluster with those of the new program. */
 import { provisionersIn } from "../../client/stacks/template";
 import type { ContainerSpec } from "../../lib/contracts/container-spec";
-import { LABELS, WORD_PREFIX } from "../../lib/contracts/definition-format";
+import { LABELS, ARGUMENT_PREFIX } from "../../lib/contracts/definition-format";
 import { sha256 } from "../../lib/contracts/hash";
 import { RESTART_LABEL } from "../../machines/protocol/lifecycle-format";
 import { isFolderImage } from "../../machines/protocol/pin-format";
@@ -169,9 +169,9 @@ function hasOtherCommand({ old, now }: Pair): boolean {
   const [before = [], after = []] = [old, now].map(({ definition: { command } }) =>
     [command?.value ?? [], command?.arguments ?? []].flat(),
   );
-  const isHidden = (word: string) => word === UNKNOWN || word.includes(`$(${WORD_PREFIX}`);
-  const isAdded = after.some((word) => !isHidden(word) && !before.includes(word));
-  return isAdded || (!after.some(isHidden) && before.some((word) => !after.includes(word)));
+  const isHidden = (token: string) => token === UNKNOWN || token.includes(`$(${ARGUMENT_PREFIX}`);
+  const isAdded = after.some((token) => !isHidden(token) && !before.includes(token));
+  return isAdded || (!after.some(isHidden) && before.some((token) => !after.includes(token)));
 }
 
 /** The names of the user's variables and secrets that have another value now. */
@@ -190,7 +190,7 @@ function specOf({ definition }: DeclaredTask): ContainerSpec {
 
 /** Whether a variable is a setting of an old definition, or a secret argument. */
 function isOurs(name: string): boolean {
-  return name.startsWith(SETTING_PREFIX) || name.startsWith(WORD_PREFIX);
+  return name.startsWith(SETTING_PREFIX) || name.startsWith(ARGUMENT_PREFIX);
 }
 
 /** Whether the user has declared it, and no construct of ours. */

@@ -9,8 +9,8 @@ export const HALTED = "halted";
 export const READY = "ready";
 
 /** A stack has ended a phase. Other projects may have stacks of the same name, so the lineage of its state stands for it. */
-export function stackEntry(step: "forgotten" | "completed", lineage = ""): string {
-  return `${step} ${lineage}`;
+export function stackEntry(phase: "forgotten" | "completed", lineage = ""): string {
+  return `${phase} ${lineage}`;
 }
 
 /** A copy is in its volume. The program may name another one before the migration ends. */

@@ -13,7 +13,7 @@ import { onHost } from "../../client/cluster/ssh/run";
 import { outputOf, streamOn } from "../../client/cluster/ssh/stream";
 import { volumeNamed } from "../../client/cluster/volumes/deployed-volumes";
 import { switchData, unpack } from "../../client/cluster/volumes/volume-data";
-import { holdingVolume } from "../../client/cluster/volumes/volume-lock";
+import { withVolumeLock } from "../../client/cluster/volumes/volume-lock";
 import { CannotScale, checkScale } from "../commands/scale/check";
 import { plural } from "../../lib/contracts/plural";
 import { print, progress, warn } from "../../client/terminal/print";
@@ -63,9 +63,9 @@ export class Machines {
   }
 
   /** Adds entries to the journal. */
-  public async note(...steps: string[]): Promise<void> {
+  public async note(...entries: string[]): Promise<void> {
     // The first line break ends an entry that a power cut has left incomplete.
-    await this.onMasters(`${IN_FOLDER}; cat >>journal; sync journal .`, `\n${steps.join("\n")}\n`);
+    await this.onMasters(`${IN_FOLDER}; cat >>journal; sync journal .`, `\n${entries.join("\n")}\n`);
     this.signal.throwIfAborted();
   }
 
@@ -127,9 +127,9 @@ export class Machines {
         const archive = archivePath({ container, path });
         // An empty file is the user's consent to go on without the data.
         if ((await onHost(cluster, host, `sudo find ${shellWord(archive)} -empty`)).stdout !== "") return;
-        await holdingVolume(cluster, volume, { kind: "move" }, async (held) => {
-          await unpack(cluster, held, outputOf(streamOn(cluster, host, `sudo cat ${shellWord(archive)}`)));
-          await switchData(cluster, held, { subPath: to?.folder });
+        await withVolumeLock(cluster, volume, { kind: "move" }, async (locked) => {
+          await unpack(cluster, locked, outputOf(streamOn(cluster, host, `sudo cat ${shellWord(archive)}`)));
+          await switchData(cluster, locked, { subPath: to?.folder });
         });
         // Without these marks, the agent would add the image's files that the task has deleted: see `machines/agent/start/system/image-store.ts`.
         const marks = store?.paths.map((one) => createHash("md5").update(`${one}\n`).digest("hex"));

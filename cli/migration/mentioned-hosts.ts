@@ -23,9 +23,9 @@ export function mentionedHosts(
   definition: Partial<TaskInfo>,
   variables: ReadonlyMap<string, string>,
 ): string[] {
-  const { value = [], arguments: words = [] } = definition.command ?? {};
+  const { value = [], arguments: args = [] } = definition.command ?? {};
   const own = [...variables].filter(([name]) => !/^no_proxy$/i.test(name));
-  const text = [[value, words].flat().join(" "), ...own.map((variable) => variable.join("="))].join("\n");
+  const text = [[value, args].flat().join(" "), ...own.map((variable) => variable.join("="))].join("\n");
   // In an application, a short name is that of one of its own services.
   const patterns = [FULL_NAME, ...(labelIn(definition, LABELS.names) === undefined ? SHORT_NAMES : [])];
   return [

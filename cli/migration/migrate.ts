@@ -17,7 +17,7 @@ import { isNode } from "./read-facts";
 import { forgottenSettings, otherRegion } from "./shop-settings";
 import { Stack } from "./stack";
 import { storedState } from "./state";
-import { migrateAll, type MigratedCluster, type MigratedStack } from "./steps";
+import { migrateAll, type MigratedCluster, type MigratedStack } from "./phases";
 import { measureOn, surveyCluster } from "./survey";
 import { machinesIn } from "../../client/cluster/machine-names";
 
@@ -84,12 +84,12 @@ export async function migrate(
   );
   for (const { stack, work } of works)
     await work.tryBuilds(running.filter((plan) => plan.stacks.includes(stack)));
-  const releases: (() => void)[] = [];
+  const unlocks: (() => void)[] = [];
   try {
-    for (const { machines } of clusters) releases.push(await lockCluster(machines.cluster));
+    for (const { machines } of clusters) unlocks.push(await lockCluster(machines.cluster));
     await migrateLocked(session, stacks, works);
   } finally {
-    for (const release of releases) release();
+    for (const unlock of unlocks) unlock();
   }
   // Terraform does not look at the services that an earlier run has started. A repair needs the present format, so this comes last.
   const deployed = works.flatMap(({ work }) => work.deployed ?? []);

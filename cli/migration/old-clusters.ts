@@ -35,7 +35,8 @@ export function findClusters(stacks: readonly FoundStack[]): FoundCluster[] {
       // A master on AWS keeps its address while it has no machine.
       const output = plannedCluster(found.planned?.plan, name, isOwn ? ["host", "instance_id"] : ["host"]);
       const same = clusters.find(
-        (one) => !isOwn && (output ? placeOf(one.output) === placeOf(output) : one.name === name),
+        (one) =>
+          !isOwn && (output ? clusterAddress(one.output) === clusterAddress(output) : one.name === name),
       );
       if (same !== undefined) same.stacks.push(found);
       else if (output !== undefined) clusters.push({ name, isOwn, output, stacks: [found] });
@@ -47,7 +48,7 @@ export function findClusters(stacks: readonly FoundStack[]): FoundCluster[] {
   return clusters;
 }
 
-function placeOf({ masters, bastion }: ClusterOutput): string {
+function clusterAddress({ masters, bastion }: ClusterOutput): string {
   return JSON.stringify([masters[0]?.host, bastion?.host]);
 }
 

@@ -12,14 +12,14 @@ function firstOf(root: string, ...calls: readonly (readonly string[])[]): string
   return `${branches.join("el")}fi`;
 }
 
-const wordOf = ({ id, stack }: Owner): string => `${id}/${stack}`;
+const ownerArgument = ({ id, stack }: Owner): string => `${id}/${stack}`;
 
 /** The oldest launchers know no owners. */
 export function removeTask(root: string, name: string, owner: Owner, successor?: Successor): string {
   const removal = [
     "release-service",
     name,
-    wordOf(owner),
+    ownerArgument(owner),
     ...(successor ? [`${successor.kind}:${successor.stack}`] : []),
   ];
   const stop = firstOf(root, removal, ["stop-service", name]);
@@ -31,7 +31,7 @@ export function removeTask(root: string, name: string, owner: Owner, successor?:
 }
 
 export function uninstallLauncher(root: string, owner: Owner, declared: readonly string[]): string {
-  return firstOf(root, ["uninstall-launcher", wordOf(owner), ...declared]);
+  return firstOf(root, ["uninstall-launcher", ownerArgument(owner), ...declared]);
 }
 
 export function drainAgent(root: string, address: string): string {

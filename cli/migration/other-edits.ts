@@ -5,7 +5,7 @@ import { withKeyAgents } from "../../client/cluster/ssh/key-agent";
 import { removedVolumes } from "../../client/cluster/volumes/deployed-volumes";
 import { summarize, summaryLines } from "../deploy/summary";
 import { isWiped } from "../deploy/summary/machines";
-import { isStepType, type Plan } from "../../client/terraform/plan";
+import { isProvisionerType, type Plan } from "../../client/terraform/plan";
 import type { PlannedStack } from "../../client/terraform/stack-runner";
 import type { FoundCluster } from "./old-clusters";
 import { isNode } from "./read-facts";
@@ -28,7 +28,7 @@ export function otherLines(planned: PlannedStack): string[] {
     images: summary.images.filter(({ action }) => action !== "check"),
     uploads: summary.uploads.filter(({ action }) => action !== "check"),
     data: summary.data.filter(({ action }) => action !== "may-lose"),
-    others: summary.others.filter(({ type }) => !isStepType(type)),
+    others: summary.others.filter(({ type }) => !isProvisionerType(type)),
     outputsChange: false,
     notes: [],
   }).slice(1);
@@ -62,6 +62,8 @@ export async function harmfulEdits({
 /** The resources that a plan deletes or replaces, apart from our scripts and the groups that AWS scales. */
 export function deletedBy({ resource_changes: changes = [] }: Plan = {}): string[] {
   return changes.flatMap(({ address, type = "", change }) =>
-    change.actions.includes("delete") && !isStepType(type) && type !== "aws_autoscaling_group" ? address : [],
+    change.actions.includes("delete") && !isProvisionerType(type) && type !== "aws_autoscaling_group"
+      ? address
+      : [],
   );
 }

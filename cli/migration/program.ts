@@ -9,7 +9,7 @@ import { sha256 } from "../../lib/contracts/hash";
 import type { TaskSummary } from "../../lib/contracts/summary-format";
 import { taskInfo } from "../../machines/protocol/task-info";
 import type { TaskSpec } from "../../lib/contracts/task-spec";
-import { clusterSummaries, stepInput } from "../../client/stacks/template";
+import { clusterSummaries, provisionerInput } from "../../client/stacks/template";
 import { resourcesOf, UNKNOWN } from "../deploy/summary/changes";
 import { type Job, tasksOf } from "../deploy/summary/tasks";
 import { mentionedHosts } from "./mentioned-hosts";
@@ -105,7 +105,7 @@ function mountsOf(summary: TaskSummary | undefined, { container }: Partial<TaskI
 
 /** A secret that the synth knows is in a file. */
 function valuesOf({ resource, spec }: Job, folder: string): Map<string, string | Buffer> {
-  const files = stepInput(resource.block, "install-service", "install-job")?.secretFiles ?? [];
+  const files = provisionerInput(resource.block, "install-service", "install-job")?.secretFiles ?? [];
   const secrets = files.flatMap(([quoted, file]) => {
     const name = JSON.parse(quoted) as string;
     const found = path.resolve(folder, file.replace("${path.module}", "."));

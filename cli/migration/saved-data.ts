@@ -50,7 +50,7 @@ export function savedData(
       ...lost.flatMap((copy) => (copy.to === undefined ? [] : lostText(copy))),
       ...copies.flatMap((copy) => misplaced(copy, wanted, declared)),
       ...sharedFolders(copies),
-      ...(journal.length === 0 ? lackOfRoom(facts, copies) : []),
+      ...(journal.length === 0 ? lackOfSpace(facts, copies) : []),
       ...smallDisks(cluster, copies),
     ],
   };
@@ -98,7 +98,7 @@ function sharedFolders(copies: readonly Copy[]): string[] {
   });
 }
 
-function lackOfRoom({ agents }: Facts, copies: readonly Copy[]): string[] {
+function lackOfSpace({ agents }: Facts, copies: readonly Copy[]): string[] {
   return agents.flatMap(({ host, freeKiB = Infinity }) => {
     const own = copies.filter(({ container }) => container.host === host);
     const needed = sizeOf(own) + SPARE_KIB;

@@ -66,8 +66,8 @@ export async function announced<T>(text: string, work: () => Promise<T>): Promis
 
 /** The lock ends with its input, or after this many seconds without a line, as when the connection is lost. */
 const SILENCE_SEC = 90;
-const HOLD = `echo locked; while read -r -t ${SILENCE_SEC}; do :; done`;
-const LOCK = `sudo flock --wait 10 /run/cdktf-mesos-migration-deploy.lock bash -c '${HOLD}'`;
+const WHILE_LOCKED = `echo locked; while read -r -t ${SILENCE_SEC}; do :; done`;
+const LOCK = `sudo flock --wait 10 /run/cdktf-mesos-migration-deploy.lock bash -c '${WHILE_LOCKED}'`;
 
 /**
  * Keeps two deploys from migrating a cluster at once, by a lock on the first master. Terraform locks a state only during each apply.

@@ -5,7 +5,7 @@ import { type Change, resourcesOf } from "../deploy/summary/changes";
 import {
   type Block,
   blocksOf,
-  changeSteps,
+  changeProvisioners,
   clusterSummaries,
   constructPaths,
   listOf,
@@ -66,7 +66,7 @@ export function besideTasks(template: Template, whole: Plan = {}): string[] {
   const first = resources.filter(
     (one) => isOfTask(one) || /Teardown\/Services$|\/ComposeData$/.test(one.name),
   );
-  const held = withDependents(
+  const excluded = withDependents(
     dependenciesOf(template),
     first.map(({ address }) => address),
   );
@@ -76,7 +76,7 @@ export function besideTasks(template: Template, whole: Plan = {}): string[] {
       return change.actions.join() === "delete" && type?.startsWith("aws_") ? address : [];
     },
   );
-  return [...resources.map(({ address }) => address).filter((address) => !held.has(address)), ...others];
+  return [...resources.map(({ address }) => address).filter((address) => !excluded.has(address)), ...others];
 }
 
 /** A copy of a stack that marks the machines of these clusters on AWS as having run their declared user-data. */
@@ -104,7 +104,7 @@ export function withUnstarted(whole: Template, services: readonly Pair[]): Templ
       const block = resource.block as Record<string, unknown>;
       block.depends_on = listOf(block.depends_on).filter((one) => !tasks.includes(String(one)));
       block.triggers = { ...(block.triggers as Block), unstarted: "yes" };
-      changeSteps(block, ["install-service"], () => ({ staysStopped: true, uploads: undefined }));
+      changeProvisioners(block, ["install-service"], () => ({ staysStopped: true, uploads: undefined }));
     }
   });
 }
@@ -119,7 +119,7 @@ export function withoutRepeats(
   return changed(whole, (resources) => {
     for (const resource of resources) {
       if (stopped.includes(resource.address))
-        changeSteps(resource.block, ["install-service"], () => ({ staysStopped: true }));
+        changeProvisioners(resource.block, ["install-service"], () => ({ staysStopped: true }));
       // A repository that is down must not hold up the migration.
       if (runs.includes(resource.address) || resource.metadata.checks !== undefined)
         Reflect.deleteProperty(resource.block ?? {}, "provisioner");

@@ -3,7 +3,7 @@ import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { withPins } from "../../client/cluster/pins";
-import { keepingCopy } from "../../client/cluster/state-copy";
+import { withStateUpload } from "../../client/cluster/state-copy";
 import { writeWhole } from "../../client/system/write-whole";
 import { type ApplyOptions, applyPlan, confirm } from "../deploy/apply";
 import type { Session } from "../deploy/session";
@@ -75,7 +75,7 @@ export class Stack {
       (one) => instancesIn(state, one.split(".")[1] ?? "").length > 0,
     );
     if (addresses.length === 0) return;
-    await keepingCopy(
+    await withStateUpload(
       runner.name,
       async () => void (await runner.read("state", "rm", "-backup=-", ...addresses)),
     );

@@ -9,10 +9,10 @@ import { runScript } from "./scripts";
 /** @throws Error with the fix, unless every master and agent answers */
 export async function surveyCluster(cluster: DeployedCluster): Promise<Survey> {
   const hosts = [...new Set([...cluster.masters, ...cluster.agents])];
-  const answers = await Promise.allSettled(hosts.map((host) => readMachine(cluster, host)));
-  const failures = answers.flatMap((answer, index) =>
-    answer.status === "rejected"
-      ? `  ${machineName(cluster, hosts[index] ?? "")}: ${(answer.reason as Error).message}`
+  const responses = await Promise.allSettled(hosts.map((host) => readMachine(cluster, host)));
+  const failures = responses.flatMap((response, index) =>
+    response.status === "rejected"
+      ? `  ${machineName(cluster, hosts[index] ?? "")}: ${(response.reason as Error).message}`
       : [],
   );
   if (failures.length > 0)
@@ -24,7 +24,7 @@ export async function surveyCluster(cluster: DeployedCluster): Promise<Survey> {
           "move a host of your own from 'agents' to 'gone'.",
       ].join("\n"),
     );
-  const files = (host: string) => (answers[hosts.indexOf(host)] as PromiseFulfilledResult<Files>).value;
+  const files = (host: string) => (responses[hosts.indexOf(host)] as PromiseFulfilledResult<Files>).value;
   return {
     masters: new Map(cluster.masters.map((host) => [host, files(host)])),
     agents: new Map(cluster.agents.filter((host) => isNode(files(host))).map((host) => [host, files(host)])),

@@ -45,7 +45,7 @@ export async function composeSource(
   return {
     inspection,
     remedies,
-    files: files.map((file) => path.relative(realPath(project), placeOf(file))),
+    files: files.map((file) => path.relative(realPath(project), fileLocation(file))),
   };
 }
 
@@ -68,7 +68,7 @@ export function isBeside(file: string, project: string): boolean {
 }
 
 /** A path through a linked folder would leave the repository, and return by its name. The file itself may be a link. */
-function placeOf(file: string): string {
+function fileLocation(file: string): string {
   return fs.statSync(file).isDirectory()
     ? realPath(file)
     : path.join(realPath(path.dirname(file)), path.basename(file));

@@ -2,7 +2,7 @@ import * as path from "node:path";
 import * as fs from "node:fs";
 import type { Origin } from "./packages";
 import { readJson, type Versions, writeJson } from "./json-file";
-import { runStep } from "./run-step";
+import { runProgram } from "./run-program";
 
 /** Packages that a project needs besides ours. It gets the versions with which the library is tested. */
 const NEEDED = [
@@ -28,7 +28,7 @@ export async function copyInstalled(project: string, origin: Origin, signal: Abo
   for (const scope of new Set(present.map((name) => path.dirname(name)))) {
     fs.mkdirSync(path.join(to, scope), { recursive: true });
     const folders = present.filter((name) => path.dirname(name) === scope);
-    await runStep(from, ["cp", "-RP", "--", ...folders, path.join(to, scope)], signal);
+    await runProgram(from, ["cp", "-RP", "--", ...folders, path.join(to, scope)], signal);
   }
   if (present.includes(".bin")) removeDeadLinks(path.join(to, ".bin"));
 }
@@ -63,7 +63,7 @@ export async function install(
   const lock = { lockfileVersion: 3, packages };
   writeJson(path.join(project, "package-lock.json"), lock);
   const quick = ["--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund"];
-  await runStep(project, ["npm", "install", "--include=dev", ...quick], signal);
+  await runProgram(project, ["npm", "install", "--include=dev", ...quick], signal);
 }
 
 function removeDeadLinks(folder: string): void {

@@ -4,7 +4,7 @@ import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { expandHome, readKey } from "../../client/ssh-keys/read-key";
-import { type HeldKey, isSameKey } from "../../client/ssh-keys/user-agents";
+import { type AgentKey, isSameKey } from "../../client/ssh-keys/user-agents";
 import { shellWord } from "../../lib/contracts/shell-word";
 
 /** A file that may hold a key. */
@@ -16,7 +16,7 @@ export interface KeyFile {
    * private half; no agent has these.
    */
   readonly state: "ready" | "held" | "exposed" | "locked" | "public" | "missing" | "no key";
-  readonly held?: HeldKey;
+  readonly held?: AgentKey;
 }
 
 /** The key of a project. */
@@ -27,7 +27,7 @@ export interface ProjectKey {
 }
 
 /** @param inAgents the keys of the user's ssh-agents */
-export function keyFile(written: string, inAgents: readonly HeldKey[]): KeyFile {
+export function keyFile(written: string, inAgents: readonly AgentKey[]): KeyFile {
   const named = path.resolve(expandHome(written));
   const key = readKey(named);
   if (key === undefined) return { file: named, state: fs.existsSync(named) ? "no key" : "missing" };
@@ -38,7 +38,7 @@ export function keyFile(written: string, inAgents: readonly HeldKey[]): KeyFile 
 }
 
 /** A key of an agent. Its file does not exist before `projectKey` has got it. */
-export function agentKey(held: HeldKey): KeyFile {
+export function agentKey(held: AgentKey): KeyFile {
   const id = createHash("sha256").update(held.blob).digest("hex").slice(0, 8);
   return { file: expandHome(`~/.ssh/cdktf-mesos-${id}.pub`), state: "held", held };
 }

@@ -12,7 +12,7 @@ import { planCluster } from "./plan-cluster";
 import { unsetSecretLines } from "./compose-program";
 import { SECRETS_FILE } from "./secrets";
 import { flagFor, remediesIn } from "./service-flags";
-import { inSteps } from "./run-step";
+import { withProgress } from "./run-program";
 import { realSurroundings } from "./surroundings";
 import { writeTemplate } from "./template-files";
 
@@ -37,17 +37,17 @@ export async function newProject(options: NewProjectOptions): Promise<void> {
   const { folder, compose, print, signal } = options;
   const project = path.resolve(folder);
   const origin = findOrigin();
-  const step = (text: string) => print(timedLine(process.uptime(), text));
+  const announce = (text: string) => print(timedLine(process.uptime(), text));
   const [flag = options.page && "--page"] = remediesIn(options).map(flagFor);
   if (flag && !compose) throw new Error(`${flag} is for a Compose file; add --compose FILE`);
   const around = realSurroundings(print, signal);
-  if (compose) step(`reading ${compose.join(", ")}`);
+  if (compose) announce(`reading ${compose.join(", ")}`);
   const source = compose && (await composeSource(compose, project, options, around));
   const undo = claim(project, folder);
   let plan: ClusterPlan;
   try {
     plan = await planCluster(options, source?.inspection, around);
-    step(`writing ${source ? "main.ts" : "main.ts, web/ and new passwords"} to ${project}`);
+    announce(`writing ${source ? "main.ts" : "main.ts, web/ and new passwords"} to ${project}`);
     writeTemplate(project, plan, source);
     await addPackages(project, origin, options);
   } catch (error) {
@@ -55,21 +55,21 @@ export async function newProject(options: NewProjectOptions): Promise<void> {
     const reason = signal.aborted ? "interrupted" : (error as Error).message;
     throw new Error(`${reason}\nno project was created, and its files are removed`, { cause: error });
   }
-  step("done");
+  announce("done");
   printAdvice(plan, options, source?.inspection);
 }
 
 function addPackages(project: string, origin: Origin, { print, signal }: NewProjectOptions): Promise<void> {
-  return inSteps(print, async (step) => {
-    step(`packing cdktf-mesos into ${VENDOR}/`);
+  return withProgress(print, async (announce) => {
+    announce(`packing cdktf-mesos into ${VENDOR}/`);
     const work = [
       copyInstalled(project, origin, signal),
-      packOrigin(origin, path.join(project, VENDOR), step, signal),
+      packOrigin(origin, path.join(project, VENDOR), announce, signal),
     ] as const;
     // if one fails, the other must end before its files are removed
     await Promise.allSettled(work);
     const [, tarball] = await Promise.all(work);
-    step("installing packages with npm");
+    announce("installing packages with npm");
     await install(project, origin, tarball, signal);
   });
 }

@@ -8,7 +8,7 @@ import { isStray } from "../../lib/contracts/stray-files";
 import { succeeds } from "../../lib/contracts/attempt";
 
 /** Number of tarballs in the cache. Each has about 3 MB. */
-const KEPT = 10;
+const MOST_CACHED = 10;
 
 const folder = () => path.join(cacheFolder(), "packages");
 
@@ -49,7 +49,7 @@ export function addToCache(hash: string, tarball: string): void {
       .map((name) => path.join(folder(), name))
       .map((file) => ({ file, written: fs.statSync(file).mtimeMs }))
       .sort((one, other) => other.written - one.written);
-    for (const { file } of newestFirst.slice(KEPT)) fs.rmSync(file, { force: true });
+    for (const { file } of newestFirst.slice(MOST_CACHED)) fs.rmSync(file, { force: true });
   } catch {
     // the cache is read-only or full, or another run is pruning it
   }

@@ -3,7 +3,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { addToCache, hashSources, takeCached } from "./package-cache";
 import { readJson } from "./json-file";
-import { runStep } from "./run-step";
+import { runProgram } from "./run-program";
 import { addCommands, COMMAND_FOLDERS, DOCUMENTS, stageLibrary } from "./stage";
 
 /** The source of the library and the tools. */
@@ -37,20 +37,20 @@ export function findOrigin(): Origin {
  * Packs the library with its commands, so that a project needs neither the clone nor a registry that has them.
  *
  * @param folder receives the tarball
- * @param step announces work that takes long
+ * @param announce announces work that takes long
  * @returns the path of the tarball
  */
 export async function packOrigin(
   { library, isClone }: Origin,
   folder: string,
-  step: (text: string) => void,
+  announce: (text: string) => void,
   signal: AbortSignal,
 ): Promise<string> {
   signal.throwIfAborted();
   fs.mkdirSync(folder, { recursive: true });
   const { name, version } = readJson<{ name: string; version: string }>(path.join(library, "package.json"));
   const tarball = path.join(folder, `${name}-${version}.tgz`);
-  if (isClone) await packClone(library, tarball, step, signal);
+  if (isClone) await packClone(library, tarball, announce, signal);
   else await pack(library, folder, signal);
   return tarball;
 }
@@ -59,12 +59,12 @@ export async function packOrigin(
 async function packClone(
   clone: string,
   tarball: string,
-  step: (text: string) => void,
+  announce: (text: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
   const hash = hashSources(clone, SOURCES);
   if (takeCached(hash, tarball)) return;
-  step("compiling the library, once for this version");
+  announce("compiling the library, once for this version");
   const stage = fs.mkdtempSync(path.join(os.tmpdir(), "cdktf-mesos-new-"));
   try {
     await pack(await stageClone(clone, stage, signal), path.dirname(tarball), signal);
@@ -76,7 +76,7 @@ async function packClone(
 }
 
 async function pack(source: string, folder: string, signal: AbortSignal): Promise<void> {
-  await runStep(folder, ["npm", "pack", "--json", "--ignore-scripts", source], signal);
+  await runProgram(folder, ["npm", "pack", "--json", "--ignore-scripts", source], signal);
 }
 
 /** Prepares the package. jsii would take minutes, and only languages other than TypeScript need what it adds. */
@@ -93,7 +93,7 @@ async function stageClone(clone: string, stage: string, signal: AbortSignal): Pr
   };
   const config = { extends: path.join(clone, "tsconfig.json"), compilerOptions, include: ["lib"] };
   fs.writeFileSync(path.join(library, "tsconfig.json"), JSON.stringify(config));
-  await runStep(library, [process.execPath, require.resolve("typescript/bin/tsc")], signal);
+  await runProgram(library, [process.execPath, require.resolve("typescript/bin/tsc")], signal);
   addCommands(clone, library);
   return library;
 }

@@ -1,4 +1,4 @@
-import { type HeldKey, keysIn, userAgents } from "../../client/ssh-keys/user-agents";
+import { type AgentKey, keysIn, userAgents } from "../../client/ssh-keys/user-agents";
 import { shellWord } from "../../lib/contracts/shell-word";
 import { type ClusterOptions, keyPairName, regionName } from "./cluster-options";
 import type { AwsPlan, Workload } from "./cluster-plan";
@@ -94,9 +94,9 @@ function freePlanNote({ type, onFreePlan }: MachineType, region: string, { volum
 async function keyOfPair(
   keyName: string,
   region: string,
-  held: readonly HeldKey[],
+  held: readonly AgentKey[],
   { run }: Surroundings,
-): Promise<HeldKey | undefined> {
+): Promise<AgentKey | undefined> {
   if (held.length === 0) return undefined;
   const { stdout } = await run("aws", [
     ...["ec2", "describe-key-pairs", "--region", region, `--key-names=${keyName}`],

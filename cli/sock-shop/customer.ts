@@ -3,7 +3,7 @@ import * as http from "node:http";
 import * as https from "node:https";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
-import { MAX_PRICE, pickItem, type Step, VISIT } from "./visit";
+import { MAX_PRICE, pickItem, type VisitRequest, VISIT } from "./visit";
 
 /** Outcome of a request. */
 export interface Outcome {
@@ -14,9 +14,9 @@ export interface Outcome {
 }
 
 /** Receives the outcome of each request, and its duration in milliseconds. */
-export type OnOutcome = (step: Step, outcome: Outcome, latency: number) => void;
+export type OnOutcome = (request: VisitRequest, outcome: Outcome, latency: number) => void;
 
-interface Answer {
+interface ShopResponse {
   readonly status: number;
   readonly cookies: readonly string[];
   readonly body: string;
@@ -54,41 +54,44 @@ export class Customer {
       this.item = "";
       this.visits++;
       this.cookies.clear();
-      for (const step of VISIT) {
+      for (const request of VISIT) {
         const next = performance.now() + 1000 / this.rate;
-        await this.take(step, stop);
+        await this.perform(request, stop);
         await sleep(Math.max(0, next - performance.now()), undefined, { signal: stop }).catch(
           () => undefined,
         );
         // nothing to buy: an empty id would crash the front end
-        if (stop.aborted || (step.picks && this.item === "")) break;
+        if (stop.aborted || (request.picks && this.item === "")) break;
       }
     }
     this.agent.destroy();
   }
 
-  private async take(step: Step, stop: AbortSignal): Promise<void> {
+  private async perform(request: VisitRequest, stop: AbortSignal): Promise<void> {
     const began = performance.now();
-    const outcome = await this.ask(step, stop).then(
-      (answer) => this.judge(step, answer),
+    const outcome = await this.send(request, stop).then(
+      (response) => this.evaluate(request, response),
       ({ code, message }: NodeJS.ErrnoException) => ({
         trouble: code === "ECONNRESET" ? "connection closed" : (code ?? message),
       }),
     );
-    if (!stop.aborted) this.onOutcome(step, outcome, performance.now() - began);
+    if (!stop.aborted) this.onOutcome(request, outcome, performance.now() - began);
   }
 
-  private judge(step: Step, { status, cookies, body }: Answer): Outcome {
+  private evaluate(request: VisitRequest, { status, cookies, body }: ShopResponse): Outcome {
     for (const cookie of cookies) {
       const [pair = ""] = cookie.split(";");
       this.cookies.set(pair.split("=")[0] ?? "", pair);
     }
-    if (!step.picks) return { status };
+    if (!request.picks) return { status };
     this.item = pickItem(body, this.visits);
     return { status, trouble: this.item === "" ? `without socks for $${MAX_PRICE} or less` : undefined };
   }
 
-  private ask({ method, path, query, headers, body }: Step, signal: AbortSignal): Promise<Answer> {
+  private send(
+    { method, path, query, headers, body }: VisitRequest,
+    signal: AbortSignal,
+  ): Promise<ShopResponse> {
     const { name, item } = this;
     const json = body === undefined ? "" : JSON.stringify(body({ name, item }));
     const options = {

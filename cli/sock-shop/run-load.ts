@@ -29,13 +29,13 @@ export async function runLoad(
   const latencies: number[] = [];
   const failures = new Map<string, number>();
   let [requests, orders] = [0, 0];
-  const onOutcome: OnOutcome = (step, outcome, latency) => {
+  const onOutcome: OnOutcome = (request, outcome, latency) => {
     requests++;
     if (outcome.status !== undefined) latencies.push(latency);
     const trouble = troubleOf(outcome);
-    if (trouble === "" && step === VISIT.at(-1)) orders++;
+    if (trouble === "" && request === VISIT.at(-1)) orders++;
     if (trouble === "") return;
-    const failure = `${step.method} ${step.path} ${trouble}`;
+    const failure = `${request.method} ${request.path} ${trouble}`;
     failures.set(failure, (failures.get(failure) ?? 0) + 1);
   };
   const started = Date.now();
@@ -72,11 +72,11 @@ export async function showVisit(url: string, print: (line: string) => void): Pro
   const rows: string[][] = [];
   const end = new AbortController();
   let failed = false;
-  const customer = new Customer(url, Infinity, (step, outcome) => {
+  const customer = new Customer(url, Infinity, (request, outcome) => {
     const trouble = troubleOf(outcome);
-    rows.push([`${step.method} ${step.path}`, trouble || String(outcome.status)]);
+    rows.push([`${request.method} ${request.path}`, trouble || String(outcome.status)]);
     failed = trouble !== "";
-    if (failed || step === VISIT.at(-1)) end.abort();
+    if (failed || request === VISIT.at(-1)) end.abort();
   });
   print("");
   print("A customer registers, logs in, and buys a pair of socks:");

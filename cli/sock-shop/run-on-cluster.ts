@@ -2,7 +2,7 @@ import type { RunEvent } from "../../machines/protocol/requests/run-once";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
 import { launchingMaster, oneOffDefinition, runOnce, statusText } from "../../client/cluster/run-once";
 import { progress, warn } from "../../client/terminal/print";
-import { verdictOf } from "./locust-verdict";
+import { locustResult } from "./locust-result";
 
 interface LoadTestTask {
   readonly image: string;
@@ -56,7 +56,7 @@ export async function runOnCluster(
   if (ending.kind !== "ended") return (progress("the load test was stopped"), 2);
   if (ending.state !== "TASK_FINISHED") progress(statusText(ending));
   if (!ending.hasRun) return 2;
-  const { code, reason } = verdictOf(ending.state === "TASK_FINISHED" ? 0 : 1, output);
+  const { code, reason } = locustResult(ending.state === "TASK_FINISHED" ? 0 : 1, output);
   if (reason !== undefined) warn(reason);
   return code;
 }

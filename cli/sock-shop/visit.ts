@@ -9,7 +9,7 @@ export interface Basket {
 }
 
 /** One request of a visit. */
-export interface Step {
+export interface VisitRequest {
   readonly method: "GET" | "POST" | "DELETE";
   readonly path: string;
   /** Query string, appended to the path. */
@@ -29,7 +29,7 @@ const PASSWORD = "socks";
  *
  * @see https://github.com/microservices-demo/load-test/blob/master/locustfile.py
  */
-export const VISIT: readonly Step[] = [
+export const VISIT: readonly VisitRequest[] = [
   { method: "GET", path: "/" },
   {
     method: "POST",

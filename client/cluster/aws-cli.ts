@@ -59,8 +59,8 @@ export function loginEnvironment({ region, provider = { roles: [] } }: AwsPlace)
   };
   try {
     for (const role of roles) {
-      const answer = runAws(env, region, ["sts", "assume-role", "--cli-input-json", JSON.stringify(role)]);
-      env = { ...env, ...keyVariables((answer as { readonly Credentials: AwsKeys }).Credentials) };
+      const response = runAws(env, region, ["sts", "assume-role", "--cli-input-json", JSON.stringify(role)]);
+      env = { ...env, ...keyVariables((response as { readonly Credentials: AwsKeys }).Credentials) };
     }
   } catch (error) {
     if (accountOf(env, region) !== roles.at(-1)?.RoleArn.split(":")[4]) throw error;

@@ -6,7 +6,7 @@ import { projectEnvironments } from "../stacks/stack-files";
 import { COMMAND } from "../terminal/print";
 
 /** A command for the user to paste. It works on the same environment and cluster as the running one, with the same key. */
-export function commandAdvice(...words: string[]): string {
+export function commandAdvice(...args: string[]): string {
   const { chosen = PRODUCTION } = attempt(() => projectEnvironments(process.cwd())) ?? {};
   const {
     stack = chosen === PRODUCTION ? undefined : chosen,
@@ -16,5 +16,5 @@ export function commandAdvice(...words: string[]): string {
   const options = Object.entries({ stack, cluster, key }).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}`, value],
   );
-  return ["npx", COMMAND, ...words, ...options].map(shellWord).join(" ");
+  return ["npx", COMMAND, ...args, ...options].map(shellWord).join(" ");
 }

@@ -23,7 +23,7 @@ import type { Owner } from "../../lib/contracts/owner";
 import type { VolumeSpec } from "../../lib/contracts/task-spec";
 
 /** Sends a request to all masters of a cluster, and returns the results of those that have one. */
-export type AskAll = <Name extends RequestName>(
+export type QueryAll = <Name extends RequestName>(
   request: Name,
   params: ParamsOf<Name>,
 ) => Promise<ResultOf<Name>[]>;
@@ -51,14 +51,14 @@ const volumesOf = ({ mounts, store }: ServiceData) =>
 export async function withManifests(
   { before, after, earlier }: DataRecords,
   stack: Omit<Owner, "id">,
-  ask: AskAll,
+  query: QueryAll,
   isDeployed: IsDeployed = () => true,
 ): Promise<DataRecords> {
   const [recorded, declared] = [new Set(namesOf(before)), new Set(namesOf(after))];
   const added = after.filter(({ task }) => !recorded.has(task));
   const [manifests, declarations] = await Promise.all([
-    ask("manifests", {}).then((all) => latestManifests(all.flat())),
-    added.length === 0 ? [] : ask("declarations", {}),
+    query("manifests", {}).then((all) => latestManifests(all.flat())),
+    added.length === 0 ? [] : query("declarations", {}),
   ]);
   const live = new Map(declarations.flat().map((one) => [one.name, one]));
   const own = manifests.filter((one) => isManifestOf(one, { ...stack, id: "" }, [...recorded, ...declared]));
@@ -71,8 +71,8 @@ export async function withManifests(
   const ofOthers = manifests.flatMap(({ owner, services }) =>
     services.filter((one) => declared.has(one.task) && isSameTask(one, owner)),
   );
-  const kept = knownServices([...ofOthers, ...own.flatMap(({ services }) => services)]);
-  const running = kept.filter(
+  const inManifests = knownServices([...ofOthers, ...own.flatMap(({ services }) => services)]);
+  const running = inManifests.filter(
     ({ task }) => live.has(task) && !recorded.has(task) && (declared.has(task) || before.length === 0),
   );
   for (const now of added) {
@@ -83,11 +83,11 @@ export async function withManifests(
     const data = { ...liveData(now.task, spec, now), isJob };
     running.push({ ...data, database: databaseOf({ name: spec.image ?? "" }, data) });
   }
-  return { before: [...before, ...running], after, earlier: [...earlier, ...kept] };
+  return { before: [...before, ...running], after, earlier: [...earlier, ...inManifests] };
 }
 
 /** The losses and the other versions of databases, as far as the user has not agreed to them. */
-export function judgeData({ before, after, earlier }: DataRecords, isDeployed: IsDeployed = () => true) {
+export function evaluateData({ before, after, earlier }: DataRecords, isDeployed: IsDeployed = () => true) {
   const known = knownServices([...earlier, ...before]);
   return {
     losses: dataLosses(before, after, known).filter(({ task }) => isDeployed(task)),
@@ -99,7 +99,7 @@ export function judgeData({ before, after, earlier }: DataRecords, isDeployed: I
  * @returns the warnings
  * @throws Error with the ways to go on, if data would be lost or unreadable
  */
-export function requireKeptData(losses: readonly DataLoss[], versions: readonly VersionChange[]): string[] {
+export function refuseDataLoss(losses: readonly DataLoss[], versions: readonly VersionChange[]): string[] {
   refuseVersions(versions);
   if (losses.length > 0) throw new Error(lossText(losses));
   return versionWarnings(versions);

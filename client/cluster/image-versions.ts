@@ -1,7 +1,7 @@
 import type { KnownImages } from "../../machines/protocol/requests/reports";
 import type { DeployedCluster } from "./deployed-cluster";
 import { isInScope } from "./environment-scope";
-import { askEach } from "./launcher";
+import { queryEach } from "./launcher";
 
 const NO_IMAGES: KnownImages = { earlier: [], users: [], failed: [], same: [] };
 
@@ -41,10 +41,10 @@ export interface FolderImage {
  *
  * @throws Error if no master answers
  */
-export async function askImages(cluster: DeployedCluster): Promise<FolderImage[]> {
-  const answers = await askEach(cluster, "images", NO_IMAGES);
+export async function queryImages(cluster: DeployedCluster): Promise<FolderImage[]> {
+  const responses = await queryEach(cluster, "images", NO_IMAGES);
   return readImages(
-    answers.map((one) => ({ ...one, users: one.users.filter(({ name }) => isInScope(cluster, name)) })),
+    responses.map((one) => ({ ...one, users: one.users.filter(({ name }) => isInScope(cluster, name)) })),
   );
 }
 
@@ -53,20 +53,20 @@ export async function askImages(cluster: DeployedCluster): Promise<FolderImage[]
  *
  * @throws Error if no master answers
  */
-export async function askDigests(cluster: DeployedCluster): Promise<Map<string, string>> {
-  const all = digestsIn(await askEach(cluster, "images", NO_IMAGES));
+export async function queryDigests(cluster: DeployedCluster): Promise<Map<string, string>> {
+  const all = digestsIn(await queryEach(cluster, "images", NO_IMAGES));
   return new Map([...all].map(([image, digest]) => [image.replace(/.*:/, ""), digest]));
 }
 
-function digestsIn(answers: readonly KnownImages[]): Map<string, string> {
-  return new Map(answers.flatMap(({ digests = {} }) => Object.entries(digests)));
+function digestsIn(responses: readonly KnownImages[]): Map<string, string> {
+  return new Map(responses.flatMap(({ digests = {} }) => Object.entries(digests)));
 }
 
 /** Combines the masters' responses. Where they differ, the newest fact counts. */
-export function readImages(answers: readonly KnownImages[]): FolderImage[] {
+export function readImages(responses: readonly KnownImages[]): FolderImage[] {
   const users = new Map<string, ImageUser>();
   const generations = new Map<string, string | undefined>();
-  const byTime = answers
+  const byTime = responses
     .flatMap((one) => [...one.earlier, ...one.users])
     .sort((one, other) => one.generation.localeCompare(other.generation));
   for (const fact of byTime) {
@@ -76,14 +76,14 @@ export function readImages(answers: readonly KnownImages[]): FolderImage[] {
     if (image === declared) generations.set(image, generation);
     else if (!generations.has(declared) || !isJob) generations.set(declared, undefined);
   }
-  const digests = digestsIn(answers);
+  const digests = digestsIn(responses);
   const versions = [...generations].map(([image, generation]) => ({
     image,
     tag: image.slice(-16),
     generation,
     ...(digests.has(image) && { digest: digests.get(image) }),
-    ...(answers.some(({ failed }) => failed.includes(image)) && { hasFailed: true }),
-    ...(answers.some(({ same }) => same.includes(image)) && { isSame: true }),
+    ...(responses.some(({ failed }) => failed.includes(image)) && { hasFailed: true }),
+    ...(responses.some(({ same }) => same.includes(image)) && { isSame: true }),
   }));
   versions.sort(({ generation: one = "9" }, { generation: other = "9" }) => other.localeCompare(one));
   return [...new Set([...users.values()].map(repositoryOf))].sort().map((repository) => ({
@@ -112,11 +112,11 @@ export function chooseVersion(image: FolderImage, tag?: string): ImageVersion {
             version.tag.startsWith(tag) || version.image.includes(`@sha256:${tag.replace("sha256:", "")}`),
         );
   if (found !== undefined && others.length === 0) return found;
-  const kept = `the cluster keeps ${versions.map((version) => version.tag).join(", ")}`;
+  const retained = `the cluster keeps ${versions.map((version) => version.tag).join(", ")}`;
   throw new Error(
     tag === undefined
-      ? `${name} has no version before the one that runs; ${kept}`
-      : `--to must be the beginning of one version of ${name}, got ${JSON.stringify(tag)}; ${kept}`,
+      ? `${name} has no version before the one that runs; ${retained}`
+      : `--to must be the beginning of one version of ${name}, got ${JSON.stringify(tag)}; ${retained}`,
   );
 }
 

@@ -22,15 +22,18 @@ const TIMED_OUT = "REASON_MAX_COMPLETION_TIME_REACHED";
 const LOG = "sudo journalctl -u mesos-launcher";
 
 /** Queries one master at a time. It prefers the leader's response; if none leads, any will do. */
-export async function askJobs(cluster: DeployedCluster): Promise<KnownJobs> {
+export async function queryJobs(cluster: DeployedCluster): Promise<KnownJobs> {
   let known: KnownJobs | undefined;
   for (const master of cluster.masters) {
-    const { result, error } = await mastersOf(cluster).answerOf(master, "jobs", {});
+    const { result, error } = await mastersOf(cluster).responseOf(master, "jobs", {});
     const jobs = error?.code === "no-launcher" ? [] : result?.filter(({ job }) => isInScope(cluster, job));
     if (jobs === undefined) continue;
     if (jobs.length === 0) return known ?? { jobs };
     known = { jobs, master };
-    if (cluster.masters.length === 1 || (await mastersOf(cluster).answerOf(master, "is-leading", {})).result)
+    if (
+      cluster.masters.length === 1 ||
+      (await mastersOf(cluster).responseOf(master, "is-leading", {})).result
+    )
       break;
   }
   return known ?? { jobs: [], isUnknown: true };
@@ -38,7 +41,7 @@ export async function askJobs(cluster: DeployedCluster): Promise<KnownJobs> {
 
 /** Names of all jobs. */
 export async function jobNames(cluster: DeployedCluster): Promise<string[]> {
-  return (await askJobs(cluster)).jobs.map(({ job }) => job);
+  return (await queryJobs(cluster)).jobs.map(({ job }) => job);
 }
 
 /** Whether a job has neither failed nor is late. */

@@ -44,10 +44,10 @@ export async function findHost(cluster: DeployedCluster, node: string): Promise<
   let failed: RemoteRun | undefined;
   // An address may have changed since the last deploy.
   for (const some of [expected, hosts.filter((host) => !expected.includes(host))]) {
-    const answers = await onEach(cluster, some, PRIVATE_ADDRESS);
-    const answered = answers.find(({ stdout }) => stdout.trim() === node);
-    if (answered !== undefined) return answered.host;
-    failed ??= answers.find(({ host, status }) => status !== 0 && expected.includes(host));
+    const results = await onEach(cluster, some, PRIVATE_ADDRESS);
+    const match = results.find(({ stdout }) => stdout.trim() === node);
+    if (match !== undefined) return match.host;
+    failed ??= results.find(({ host, status }) => status !== 0 && expected.includes(host));
   }
   if (failed !== undefined)
     throw new Error(`cannot log in to ${machineName(cluster, node)}: ${failed.stderr}`);

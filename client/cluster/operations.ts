@@ -74,19 +74,19 @@ class Lease {
   /** Returns once the master has granted it, or cannot. */
   public take(isRetry = false): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<undefined>();
-    let wasHeld = false;
-    const answer = this.masters.answerOf(this.host, "acquire-lease", this.operation, {
+    let wasGranted = false;
+    const response = this.masters.responseOf(this.host, "acquire-lease", this.operation, {
       signal: this.signal,
       silenceSec: SILENCE_SEC,
       onLog: (line) => void (isRetry || progress(line)),
       onEvent: () => {
-        [wasHeld, this.released] = [true, answer];
+        [wasGranted, this.released] = [true, response];
         resolve(undefined);
       },
     });
-    answer.then(({ error }) => {
+    response.then(({ error }) => {
       if (error?.code === "busy" && !isRetry) return reject(error);
-      if (wasHeld || error?.isMissed || error?.code === "busy") this.retry();
+      if (wasGranted || error?.isMissed || error?.code === "busy") this.retry();
       resolve(undefined);
     }, reject);
     return promise;

@@ -1,9 +1,9 @@
 /** The digests to which the tags of services and jobs are pinned. */
 import { PINS_VARIABLE } from "../../lib/contracts/deploy-provisioners";
-import { type ListedPin, pinWord } from "../../machines/protocol/pin-format";
+import { type ListedPin, pinToken } from "../../machines/protocol/pin-format";
 import type { DeployedCluster } from "./deployed-cluster";
 import { isInScope } from "./environment-scope";
-import { askEach } from "./launcher";
+import { queryEach } from "./launcher";
 
 /** The digest of a tag for a service or a job. */
 export type Pin = Pick<ListedPin, "name" | "tag" | "digest" | "isPulled">;
@@ -13,10 +13,10 @@ export type Pin = Pick<ListedPin, "name" | "tag" | "digest" | "isPulled">;
  *
  * @throws Error if no master answers
  */
-export async function askPins(cluster: DeployedCluster): Promise<ListedPin[]> {
-  const answers = await askEach(cluster, "pins", []);
+export async function queryPins(cluster: DeployedCluster): Promise<ListedPin[]> {
+  const responses = await queryEach(cluster, "pins", []);
   const known = ({ versions, digest }: ListedPin) => versions.length + Number(digest !== undefined);
-  const all = answers
+  const all = responses
     .flat()
     .filter(({ name }) => isInScope(cluster, name))
     .sort((one, other) => one.generation - other.generation || known(one) - known(other));
@@ -30,18 +30,18 @@ export function shortDigest(digest: string): string {
 
 /** Gives these digests to the services and jobs that Terraform installs during some work. */
 export async function withPins<T>(pins: readonly Pin[], work: () => Promise<T>): Promise<T> {
-  const words = new Map<string, string[]>();
+  const tokens = new Map<string, string[]>();
   for (const pin of pins)
-    if (pin.digest !== undefined) words.set(pin.name, [...(words.get(pin.name) ?? []), pinWord(pin)]);
-  return withPinWords(words, work);
+    if (pin.digest !== undefined) tokens.set(pin.name, [...(tokens.get(pin.name) ?? []), pinToken(pin)]);
+  return withPinTokens(tokens, work);
 }
 
 /** The same with the pins as text, by the names of their tasks. */
-export async function withPinWords<T>(
-  words: ReadonlyMap<string, readonly string[]>,
+export async function withPinTokens<T>(
+  tokens: ReadonlyMap<string, readonly string[]>,
   work: () => Promise<T>,
 ): Promise<T> {
-  if (words.size === 0) return work();
-  process.env[PINS_VARIABLE] = JSON.stringify(Object.fromEntries(words));
+  if (tokens.size === 0) return work();
+  process.env[PINS_VARIABLE] = JSON.stringify(Object.fromEntries(tokens));
   return work().finally(() => Reflect.deleteProperty(process.env, PINS_VARIABLE));
 }

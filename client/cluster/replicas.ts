@@ -3,7 +3,7 @@ import type { ReplicaStatus, TaskStatus } from "../../machines/protocol/requests
 import { COMMAND } from "../terminal/print";
 import type { DeployedCluster } from "./deployed-cluster";
 import { isInScope } from "./environment-scope";
-import { askAny } from "./launcher";
+import { requestAny } from "./launcher";
 import { serviceName } from "./service-names";
 
 export type { ReplicaStatus, TaskStatus };
@@ -35,13 +35,13 @@ export function replicaName({ task }: ReplicaStatus): string {
  *
  * @throws Error if no master can be queried, or Mesos does not answer
  */
-export async function askReplicas(cluster: DeployedCluster): Promise<ReplicaStatus[]> {
-  return inScope(cluster, await askAllReplicas(cluster));
+export async function queryReplicas(cluster: DeployedCluster): Promise<ReplicaStatus[]> {
+  return inScope(cluster, await queryAllReplicas(cluster));
 }
 
 /** The same for all environments on the cluster. */
-export function askAllReplicas(cluster: DeployedCluster): Promise<ReplicaStatus[]> {
-  return askAny(cluster, "status", { mustAnswer: true });
+export function queryAllReplicas(cluster: DeployedCluster): Promise<ReplicaStatus[]> {
+  return requestAny(cluster, "status", { mustAnswer: true });
 }
 
 /** The replicas of the command's environment. */
@@ -55,7 +55,7 @@ export function inScope(cluster: DeployedCluster, all: readonly ReplicaStatus[])
  * @throws Error if no master can be queried
  */
 export async function declaredReplicas(cluster: DeployedCluster): Promise<ReplicaStatus[]> {
-  return inScope(cluster, await askAny(cluster, "status", {}));
+  return inScope(cluster, await requestAny(cluster, "status", {}));
 }
 
 /**

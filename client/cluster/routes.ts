@@ -8,7 +8,7 @@ import { isInScope } from "./environment-scope";
 import { networksText, type PortState } from "./published-ports";
 import type { ReplicaStatus } from "./replicas";
 import { onEach } from "./ssh/run";
-import { ASKED_AGENTS } from "./volumes/volume-states";
+import { MAX_QUERIED_AGENTS } from "./volumes/volume-states";
 
 /** A route as routers report it. The fields have the same names in `status --json`. */
 export interface RouteState {
@@ -45,7 +45,7 @@ export interface RouterReport {
 const ROUTER_STATUS = "sudo /opt/cdktf-mesos/router/bin/router-status";
 
 /** Asks the routers and the masters, if any replica has routes. Machines that do not answer are left out. */
-export async function askRouters(
+export async function queryRouters(
   cluster: DeployedCluster,
   replicas: readonly ReplicaStatus[],
 ): Promise<RouterReport[]> {
@@ -54,7 +54,7 @@ export async function askRouters(
 
 /** Asks the routers and the masters. Machines that do not answer are left out. */
 export async function routerReports(cluster: DeployedCluster): Promise<RouterReport[]> {
-  const hosts = new Set([...cluster.agents.slice(0, ASKED_AGENTS), ...cluster.masters]);
+  const hosts = new Set([...cluster.agents.slice(0, MAX_QUERIED_AGENTS), ...cluster.masters]);
   return (await onEach(cluster, [...hosts], ROUTER_STATUS)).flatMap(({ host, status, stdout }) =>
     status === 0 ? inScope(cluster, { ...(JSON.parse(stdout) as object), host }) : [],
   );

@@ -12,10 +12,10 @@ const SILENCE_SEC = 60;
 
 /** The leading master, whose tasks queue for the offers. During an election, any will do. */
 export async function launchingMaster(cluster: DeployedCluster): Promise<string> {
-  const answers = await mastersOf(cluster).each("is-leading", {});
-  const found = answers.find(({ result }) => result) ?? answers.find(({ error }) => error === undefined);
+  const responses = await mastersOf(cluster).each("is-leading", {});
+  const found = responses.find(({ result }) => result) ?? responses.find(({ error }) => error === undefined);
   if (found !== undefined) return found.host;
-  const reasons = answers.map(({ host, error }) =>
+  const reasons = responses.map(({ host, error }) =>
     error?.code === "no-launcher"
       ? `${machineName(cluster, host)} has no launcher; deploy a task or a job first`
       : `${machineName(cluster, host)}: ${error?.message}`,
@@ -39,7 +39,7 @@ export function runOnce(
   const session = new Session(master, overSsh(cluster, { isDetached: true }));
   const silenceSec = "service" in task ? SILENCE_SEC : undefined;
   return session
-    .ask("run-once", task, {
+    .request("run-once", task, {
       onEvent,
       onLog: (line) => warn(withMachineNames(cluster, line)),
       signal,

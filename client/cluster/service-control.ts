@@ -2,7 +2,7 @@ import type { WaitEvent } from "../../machines/protocol/requests/waits";
 import { print, progress, warn } from "../terminal/print";
 import type { DeployedCluster } from "./deployed-cluster";
 import { withMachineNames } from "./machine-names";
-import { askAny, mastersOf } from "./launcher";
+import { requestAny, mastersOf } from "./launcher";
 import { waitLines } from "./wait-lines";
 
 /** How long a service may take to become healthy, including the pull of its image, in seconds. */
@@ -41,7 +41,7 @@ export async function becomesHealthy(cluster: DeployedCluster, service: string):
 
 /** Prints the services that restart whenever a task of this one starts, such as `user` after `user-db`. */
 export async function printDependents(cluster: DeployedCluster, service: string): Promise<void> {
-  for (const other of await askAny(cluster, "dependents", { service }))
+  for (const other of await requestAny(cluster, "dependents", { service }))
     print(`${other} restarts too, within half a minute`);
 }
 

@@ -1,6 +1,6 @@
 /** The blocks and the maintenance of a cluster, as commands see them. */
 import { PRODUCTION } from "../../lib/contracts/environment-format";
-import { holds, mergedRules, type TrafficRule } from "../../lib/contracts/traffic-rules";
+import { isInForce, mergedRules, type TrafficRule } from "../../lib/contracts/traffic-rules";
 import { localTime } from "../terminal/past-time";
 import { COMMAND } from "../terminal/print";
 import { printable } from "../terminal/text";
@@ -24,10 +24,10 @@ export interface KnownRules {
 }
 
 /** @throws LauncherError if no master answers */
-export async function askRules(cluster: DeployedCluster): Promise<KnownRules> {
-  const answers = await mastersOf(cluster).each("traffic-rules", {});
-  const results = answers.flatMap(({ result }) => result ?? []);
-  if (results.length === 0) throw answers[0]?.error ?? new Error("the cluster has no master");
+export async function queryRules(cluster: DeployedCluster): Promise<KnownRules> {
+  const responses = await mastersOf(cluster).each("traffic-rules", {});
+  const results = responses.flatMap(({ result }) => result ?? []);
+  if (results.length === 0) throw responses[0]?.error ?? new Error("the cluster has no master");
   const now = Math.max(...results.map((one) => one.now));
   const all = mergedRules(
     results.flatMap(({ rules }) => rules),
@@ -35,7 +35,7 @@ export async function askRules(cluster: DeployedCluster): Promise<KnownRules> {
   );
   const isOwn = ({ kind, target, environment }: TrafficRule): boolean =>
     kind === "block" ? [undefined, blockScope(cluster)].includes(environment) : isInScope(cluster, target);
-  const current = all.filter((rule) => holds(rule, now) && isOwn(rule));
+  const current = all.filter((rule) => isInForce(rule, now) && isOwn(rule));
   return { now, all, current, proxiedPorts: results.flatMap((one) => one.proxiedPorts ?? []) };
 }
 

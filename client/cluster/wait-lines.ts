@@ -2,7 +2,7 @@
 import type { ReplicaState, RunEvent, WaitEvent } from "../../machines/protocol/requests/waits";
 
 /** The phase to show for each state. In other states, a replica runs or waits for others. */
-export const REPLICA_STEPS: Readonly<Partial<Record<ReplicaState, string>>> = {
+export const REPLICA_PHASES: Readonly<Partial<Record<ReplicaState, string>>> = {
   absent: "starting",
   starting: "starting",
   staging: "pulling the image",
@@ -12,7 +12,7 @@ export const REPLICA_STEPS: Readonly<Partial<Record<ReplicaState, string>>> = {
 };
 
 /** The meaning of these states for a replica that has begun to start. */
-const LATER_STEPS: typeof REPLICA_STEPS = { absent: "has ended", running: "checking that it stays up" };
+const LATER_PHASES: typeof REPLICA_PHASES = { absent: "has ended", running: "checking that it stays up" };
 
 const RUN_STATES: Readonly<Record<string, string>> = {
   TASK_STAGING: "pulling the image",
@@ -27,20 +27,20 @@ const RUN_STATES: Readonly<Record<string, string>> = {
 /** Returns a function that gives the line for each event of one wait, if it needs one. The command reports a success itself. */
 export function waitLines(): (event: WaitEvent) => string | undefined {
   /** The last phase of each replica that has had one. */
-  const steps = new Map<string, string>();
+  const phases = new Map<string, string>();
   return (event) => {
     if (event.kind === "stable" || event.kind === "routed") return undefined;
     if (event.kind !== "replica" || event.state === "other" || event.state === "completed") return event.text;
     const { replica, state } = event;
-    const step = (steps.has(replica) ? LATER_STEPS[state] : undefined) ?? REPLICA_STEPS[state];
-    if (step === undefined || step === steps.get(replica)) return undefined;
-    steps.set(replica, step);
-    return `  ${replica}: ${step}`;
+    const phase = (phases.has(replica) ? LATER_PHASES[state] : undefined) ?? REPLICA_PHASES[state];
+    if (phase === undefined || phase === phases.get(replica)) return undefined;
+    phases.set(replica, phase);
+    return `  ${replica}: ${phase}`;
   };
 }
 
 /** The line for the state of a job's run. */
 export function runLine({ run, state, ending, isAtLimit, text }: RunEvent & { kind: "try" }): string {
-  const step = isAtLimit ? undefined : RUN_STATES[state];
-  return step === undefined ? text : `  ${run}: ${step}${ending === undefined ? "" : ` ${ending}`}`;
+  const phase = isAtLimit ? undefined : RUN_STATES[state];
+  return phase === undefined ? text : `  ${run}: ${phase}${ending === undefined ? "" : ` ${ending}`}`;
 }

@@ -8,7 +8,7 @@ import { once } from "node:events";
 import * as fs from "node:fs";
 import { connect, createServer, type Socket } from "node:net";
 import { field } from "./private-key";
-import type { HeldKey } from "./user-agents";
+import type { AgentKey } from "./user-agents";
 
 const [FAILURE, REQUEST_IDENTITIES, IDENTITIES_ANSWER, SIGN_REQUEST] = [5, 11, 12, 13];
 
@@ -23,7 +23,7 @@ const folders: string[] = [];
  *
  * @returns its socket, which only this user can reach
  */
-export async function startRelay(keys: readonly HeldKey[]): Promise<string> {
+export async function startRelay(keys: readonly AgentKey[]): Promise<string> {
   // Not in TMPDIR: the path of a socket has at most 104 bytes.
   const folder = fs.mkdtempSync("/tmp/cdktf-mesos-agent-");
   if (folders.length === 0) process.once("exit", removeFolders);
@@ -38,11 +38,11 @@ function removeFolders(): void {
   for (const folder of folders) fs.rmSync(folder, { recursive: true, force: true });
 }
 
-async function serve(client: Socket, keys: readonly HeldKey[]): Promise<void> {
-  for await (const request of messages(client)) client.write(field(await answer(request, keys)));
+async function serve(client: Socket, keys: readonly AgentKey[]): Promise<void> {
+  for await (const request of messages(client)) client.write(field(await respond(request, keys)));
 }
 
-async function answer(request: Buffer, keys: readonly HeldKey[]): Promise<Buffer> {
+async function respond(request: Buffer, keys: readonly AgentKey[]): Promise<Buffer> {
   if (request[0] === REQUEST_IDENTITIES) {
     const head = Buffer.of(IDENTITIES_ANSWER, 0, 0, 0, 0);
     head.writeUInt32BE(keys.length, 1);

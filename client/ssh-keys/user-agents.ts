@@ -25,7 +25,7 @@ export function ignoresAgents(): boolean {
 }
 
 /** A key in an ssh-agent. */
-export interface HeldKey {
+export interface AgentKey {
   readonly socket: string;
   /** The public key as a line of a `.pub` file. */
   readonly line: string;
@@ -35,7 +35,7 @@ export interface HeldKey {
 }
 
 /** The keys of an agent; none if it does not answer. */
-export function keysIn(socket: string | undefined): HeldKey[] {
+export function keysIn(socket: string | undefined): AgentKey[] {
   if (!socket) return [];
   const env = { ...process.env, SSH_AUTH_SOCK: socket };
   const { status, stdout } = spawnSync("ssh-add", ["-L"], { env, encoding: "utf8", timeout: TIME_LIMIT_MS });
@@ -48,18 +48,18 @@ export function keysIn(socket: string | undefined): HeldKey[] {
 }
 
 /** Whether an agent's key is that of a file. ssh-add names a key in PEM form after its file. */
-export function isSameKey({ known, path: file }: Key, { blob, comment }: HeldKey): boolean {
+export function isSameKey({ known, path: file }: Key, { blob, comment }: AgentKey): boolean {
   const real = (one: string) => (fs.existsSync(one) ? fs.realpathSync(one) : one);
   return known?.includes(blob) ?? real(comment) === real(file);
 }
 
 /** Asks one agent after another, until one has the key. */
-export function findHeld(
+export function findAgentKey(
   key: Key,
   sockets: readonly (string | undefined)[] = userAgents(process.env),
-): HeldKey | undefined {
+): AgentKey | undefined {
   for (const socket of sockets) {
-    const found = keysIn(socket).find((held) => isSameKey(key, held));
+    const found = keysIn(socket).find((agentKey) => isSameKey(key, agentKey));
     if (found !== undefined) return found;
   }
   return undefined;
@@ -88,12 +88,12 @@ function agentsInConfig(file: string, seen: Set<string>): string[] {
   seen.add(file);
   return [...textOf(file).matchAll(/^[ \t]*(IdentityAgent|Include)[ \t=]+(.+)/gim)].flatMap(
     ([, option = "", rest = ""]) => {
-      const words = (rest.match(/"[^"]*"|'[^']*'|#.*|(?:\\ |\S)+/g) ?? [])
-        .filter((word) => !word.startsWith("#"))
-        .map((word) => word.replace(/^["']|["']$|\\(?= )/g, ""));
-      if (option.toLowerCase() !== "include") return words;
-      return words
-        .flatMap((word) => filesLike(path.resolve(expandHome("~/.ssh"), expandHome(word))))
+      const args = (rest.match(/"[^"]*"|'[^']*'|#.*|(?:\\ |\S)+/g) ?? [])
+        .filter((arg) => !arg.startsWith("#"))
+        .map((arg) => arg.replace(/^["']|["']$|\\(?= )/g, ""));
+      if (option.toLowerCase() !== "include") return args;
+      return args
+        .flatMap((arg) => filesLike(path.resolve(expandHome("~/.ssh"), expandHome(arg))))
         .flatMap((included) => agentsInConfig(included, seen));
     },
   );

@@ -43,7 +43,11 @@ const GRACE_MS = 3000;
 export function lockFolder(output: string, purpose: Purpose): () => void {
   const end = performance.now() + GRACE_MS;
   for (let hasTold = false; ;) {
-    const release = hold(output, { pid: process.pid, purpose, command: program.args[0] ?? "a command" });
+    const release = writeLockFile(output, {
+      pid: process.pid,
+      purpose,
+      command: program.args[0] ?? "a command",
+    });
     const others = otherHolders(output).filter((one) => purpose === "synth" || one.purpose === "synth");
     if (others.length === 0) return release;
     release();
@@ -79,10 +83,10 @@ export function useFolder(output: string): void {
  * @returns the function to call when it has ended
  */
 export function useFolderFor(output: string, pid: number): () => void {
-  return hold(output, { pid, purpose: "use", command: "Terraform" });
+  return writeLockFile(output, { pid, purpose: "use", command: "Terraform" });
 }
 
-function hold(output: string, holder: Omit<Holder, "started">): () => void {
+function writeLockFile(output: string, holder: Omit<Holder, "started">): () => void {
   const file = path.resolve(output, `${PREFIX}${holder.pid}-${holder.purpose}`);
   fs.writeFileSync(file, JSON.stringify({ ...holder, started: startOf(holder.pid) }));
   return () => fs.rmSync(file, { force: true });

@@ -1,5 +1,10 @@
-import { type Step, STEP_VARIABLE, stepEnvironment, stepIn } from "../../lib/contracts/provisioner-format";
-import type { StepInputs, StepName } from "../../lib/contracts/provisioner-inputs";
+import {
+  type ProvisionerCall,
+  PROVISIONER_VARIABLE,
+  provisionerEnvironment,
+  provisionerIn,
+} from "../../lib/contracts/provisioner-format";
+import type { ProvisionerInputs, ProvisionerName } from "../../lib/contracts/provisioner-inputs";
 import type { OutlinedService } from "../../lib/compose/service-outline";
 import { labelledBlocks } from "../../lib/contracts/blocks";
 import { METADATA_KEY, type ResourceMetadata } from "../../lib/contracts/resource-metadata";
@@ -84,40 +89,40 @@ export function provisionersIn(block: Block | undefined, type: "file" | "local-e
 }
 
 /** Our provisioners in the block of a resource. The texts in their inputs are templates. */
-export function stepsIn(block: Block | undefined): Step[] {
+export function localProvisionersIn(block: Block | undefined): ProvisionerCall[] {
   return provisionersIn(block, "local-exec").flatMap(({ environment }) =>
-    blocksOf(environment).flatMap((one) => stepIn(one, "template") ?? []),
+    blocksOf(environment).flatMap((one) => provisionerIn(one, "template") ?? []),
   );
 }
 
 /** Our provisioners in all resources of a stack. */
-export function allStepsOf(template: Template): Step[] {
-  return allResourcesOf(template).flatMap(({ args }) => stepsIn(args));
+export function allLocalProvisionersOf(template: Template): ProvisionerCall[] {
+  return allResourcesOf(template).flatMap(({ args }) => localProvisionersIn(args));
 }
 
 /** The input of the first provisioner with one of these names in the block of a resource. */
-export function stepInput<Name extends StepName>(
+export function provisionerInput<Name extends ProvisionerName>(
   block: Block | undefined,
   ...names: Name[]
-): StepInputs[Name] | undefined {
-  return stepsIn(block).find(({ name }) => names.includes(name as Name))?.input as
-    StepInputs[Name] | undefined;
+): ProvisionerInputs[Name] | undefined {
+  return localProvisionersIn(block).find(({ name }) => names.includes(name as Name))?.input as
+    ProvisionerInputs[Name] | undefined;
 }
 
 /** Changes some fields in the input of each provisioner with one of these names. */
-export function changeSteps<Name extends StepName>(
+export function changeProvisioners<Name extends ProvisionerName>(
   block: Block | undefined,
   names: readonly Name[],
-  change: (input: StepInputs[Name]) => Partial<StepInputs[Name]>,
+  change: (input: ProvisionerInputs[Name]) => Partial<ProvisionerInputs[Name]>,
 ): void {
   for (const provisioner of provisionersIn(block, "local-exec")) {
     const [environment = {}] = blocksOf(provisioner.environment);
-    const step = stepIn(environment, "template");
-    if (step === undefined || !names.includes(step.name as Name)) continue;
-    const input = { ...step.input, ...change(step.input as StepInputs[Name]) };
-    const others = Object.entries(environment).filter(([name]) => !name.startsWith(STEP_VARIABLE));
+    const own = provisionerIn(environment, "template");
+    if (own === undefined || !names.includes(own.name as Name)) continue;
+    const input = { ...own.input, ...change(own.input as ProvisionerInputs[Name]) };
+    const others = Object.entries(environment).filter(([name]) => !name.startsWith(PROVISIONER_VARIABLE));
     Object.assign(provisioner, {
-      environment: { ...Object.fromEntries(others), ...stepEnvironment({ name: step.name, input }) },
+      environment: { ...Object.fromEntries(others), ...provisionerEnvironment({ name: own.name, input }) },
     });
   }
 }

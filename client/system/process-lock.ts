@@ -32,7 +32,7 @@ export function unlock(lock: string, holder = OWN): void {
 }
 
 /** Whether another living process has a lock. */
-export function isHeldByOther(lock: string): boolean {
+export function isLockedByOther(lock: string): boolean {
   return holdersOf(lock).some((holder) => holder !== OWN && isAlive(Number(holder)));
 }
 

@@ -1,4 +1,4 @@
-import { eventIn, type StepEvent } from "../../machines/protocol/provisioner-events";
+import { eventIn, type ProvisionerEvent } from "../../machines/protocol/provisioner-events";
 import { printable } from "../terminal/text";
 
 /** An action on a resource, as a plan names it. */
@@ -10,7 +10,7 @@ export type ApplyLine = { readonly address: string } & (
   /** `script` is the start of a provisioner, and `note` one of Terraform's other lines. */
   | { readonly kind: "script" | "note" }
   | { readonly kind: "output"; readonly text: string }
-  | { readonly kind: "event"; readonly event: StepEvent }
+  | { readonly kind: "event"; readonly event: ProvisionerEvent }
 );
 
 const NAME = String.raw`[\w-]+\.[\w-]+(?:\[(?:\d+|"(?:[^"\\]|\\.)*")\])?`;
@@ -46,7 +46,7 @@ export function applyLine(line: string): ApplyLine | undefined {
 }
 
 /** The event of a provisioner in such a line, if it has one. */
-export function stepEventIn(line: string): StepEvent | undefined {
+export function provisionerEventIn(line: string): ProvisionerEvent | undefined {
   const parsed = applyLine(line);
   return parsed?.kind === "event" ? parsed.event : undefined;
 }

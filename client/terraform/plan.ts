@@ -119,6 +119,6 @@ export function outputsOf({ output_changes = {} }: Plan = {}, side: "before" | "
 }
 
 /** Whether a type of resource stands for scripts and checks. Nothing exists for those outside the state. */
-export function isStepType(type = ""): boolean {
+export function isProvisionerType(type = ""): boolean {
   return type === "null_resource" || type === "terraform_data";
 }

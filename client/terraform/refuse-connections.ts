@@ -13,7 +13,7 @@ const REMOTE = ["file", "remote-exec"];
  * @param folder of the synthesized stack
  * @returns undefined if no resource logs in to a machine
  */
-function refusalOf(folder: string): string | undefined {
+function connectionRefusal(folder: string): string | undefined {
   if (!hasStack(folder)) return undefined;
   const [first, ...others] = allResourcesOf(readStack(folder)).filter(logsIn);
   if (first === undefined) return undefined;
@@ -30,7 +30,7 @@ function logsIn({ args }: TemplateResource): boolean {
   return blocksOf(args.provisioner).some((one) => REMOTE.some((type) => type in one));
 }
 
-const refusal = refusalOf(process.argv[2] ?? ".");
+const refusal = connectionRefusal(process.argv[2] ?? ".");
 if (refusal !== undefined) {
   process.stderr.write(`Error: ${refusal}\n`);
   process.exitCode = 1;

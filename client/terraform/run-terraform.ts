@@ -77,8 +77,8 @@ export async function runTerraform(
   };
   // with this option in the environment, any init could overwrite a state
   const isForced = args[0] === "init" && `${env.TF_CLI_ARGS} ${env.TF_CLI_ARGS_init}`.includes("-force-copy");
-  const [command, words] = args[0] === "apply" ? survivingOurEnd(program, args) : [program, args];
-  const child = spawn(command, isForced ? [...words, "-force-copy=false"] : words, {
+  const [command, commandArgs] = args[0] === "apply" ? survivingOurEnd(program, args) : [program, args];
+  const child = spawn(command, isForced ? [...commandArgs, "-force-copy=false"] : commandArgs, {
     cwd: folder,
     env: { ...env, ...exactSecrets(args, env) },
     detached: true,

@@ -28,10 +28,10 @@ export class SafeStop {
   /** The exit code that a shell would report for the first signal. */
   public exitCode?: number;
   private readonly controller = new AbortController();
-  private readonly answer = oncePerInterrupt(() => this.stop());
+  private readonly onInterrupt = oncePerInterrupt(() => this.stop());
   private readonly listener = (name: (typeof SIGNALS)[number]): void => {
     this.exitCode ??= 128 + constants.signals[name];
-    this.answer();
+    this.onInterrupt();
   };
 
   constructor() {

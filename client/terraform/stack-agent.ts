@@ -1,9 +1,9 @@
 /** Gives Terraform the SSH keys that it cannot read itself. */
 import { startRelay } from "../ssh-keys/agent-relay";
-import { holdKey, notHeld, type Prompt } from "../ssh-keys/hold-key";
+import { ensureInAgent, notInAgentText, type Prompt } from "../ssh-keys/ensure-in-agent";
 import { needsAgent, readKey } from "../ssh-keys/read-key";
 import {
-  type HeldKey,
+  type AgentKey,
   ignoresAgents,
   keysIn,
   STACK_AGENT_VARIABLE,
@@ -37,16 +37,16 @@ export async function agentEnvironment(
   const files = keyFilesOf(template, args);
   const keys = files.flatMap((file) => readKey(file) ?? []);
   if (!keys.some(needsAgent)) return own;
-  const held: HeldKey[] = [];
+  const agentKeys: AgentKey[] = [];
   for (const key of keys) {
-    const found = await holdKey(key, prompt);
-    if (found !== undefined) held.push(found);
-    else if (needsAgent(key) && !destroys) throw new Error(notHeld(key));
+    const found = await ensureInAgent(key, prompt);
+    if (found !== undefined) agentKeys.push(found);
+    else if (needsAgent(key) && !destroys) throw new Error(notInAgentText(key));
   }
-  if (held.length === 0) return own;
+  if (agentKeys.length === 0) return own;
   // A path that only Terraform knows may mean any key. Provisioners then refuse an agent with keys that their cluster does not use.
   const others = keys.length < files.length ? keysIn(process.env.SSH_AUTH_SOCK) : [];
-  const socket = await startRelay([...held, ...others]);
+  const socket = await startRelay([...agentKeys, ...others]);
   return { ...own, SSH_AUTH_SOCK: socket, ...(others.length === 0 && { [STACK_AGENT_VARIABLE]: socket }) };
 }
 

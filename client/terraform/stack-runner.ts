@@ -3,13 +3,13 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { BUILDS_VARIABLE } from "../../lib/contracts/deploy-provisioners";
 import { EVENTS_VARIABLE } from "../../machines/protocol/provisioner-events";
-import { ownPrompt } from "../ssh-keys/hold-key";
+import { ownPrompt } from "../ssh-keys/ensure-in-agent";
 import { synthesizeOnce } from "../stacks/current-stacks";
 import { isInitialized } from "../stacks/data-folder";
 import { useFolder } from "../stacks/folder-lock";
 import { hasStack, outputFolder, readStack, stackFolder } from "../stacks/stack-files";
 import { watchStack } from "../stacks/stack-snapshot";
-import { allResourcesOf, stepInput, type Template } from "../stacks/template";
+import { allResourcesOf, provisionerInput, type Template } from "../stacks/template";
 import { inVariantFolder } from "../stacks/variant-folder";
 import { progress } from "../terminal/print";
 import { CHANGED_BACKEND, UNSAVED_PLAN } from "./backend-errors";
@@ -127,7 +127,9 @@ export class StackRunner {
 
   /** Whether it has services, which new masters must get too. */
   public get hasServices(): boolean {
-    return allResourcesOf(this.template).some(({ args }) => stepInput(args, "install-service") !== undefined);
+    return allResourcesOf(this.template).some(
+      ({ args }) => provisionerInput(args, "install-service") !== undefined,
+    );
   }
 
   /** The names of its sensitive variables whose values have decomposed letters. */
@@ -284,8 +286,8 @@ export class StackRunner {
     const builds = changes.some(({ change }) =>
       change.actions.some((one) => one === "create" || one === "update"),
     );
-    const forSteps = { [EVENTS_VARIABLE]: "json", [BUILDS_VARIABLE]: `${builds}` };
-    const environment = { ...this.options.environment, ...this.agent, ...forSteps };
+    const forProvisioners = { [EVENTS_VARIABLE]: "json", [BUILDS_VARIABLE]: `${builds}` };
+    const environment = { ...this.options.environment, ...this.agent, ...forProvisioners };
     // a plan does not store ephemeral variables
     await this.run(["apply", ...PLAIN, ...this.settings(scripts.length), this.planFile], {
       environment,
@@ -317,7 +319,7 @@ export class StackRunner {
   private async init(signal: AbortSignal): Promise<void> {
     if (this.isInitDone) return;
     const args = ["init", ...PLAIN];
-    const turn = lastInit.then(async () => {
+    const queued = lastInit.then(async () => {
       progress(`${this.name}: running terraform init, which may download providers`);
       const run = await this.start(args, { signal });
       if (run.code === 0) return;
@@ -325,8 +327,8 @@ export class StackRunner {
       if (!run.errors.join(" ").includes("-upgrade")) throw new TerraformFailure(this.name, "init", run);
       await this.run([...args, "-upgrade"], { signal });
     });
-    lastInit = turn.catch(() => undefined);
-    await turn;
+    lastInit = queued.catch(() => undefined);
+    await queued;
     this.isInitDone = true;
   }
 

@@ -4,7 +4,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { isatty } from "node:tty";
 import { attempt } from "../../lib/contracts/attempt";
-import type { Prompt } from "../ssh-keys/hold-key";
+import type { Prompt } from "../ssh-keys/ensure-in-agent";
 import { stacksInManifest } from "../stacks/manifest";
 import { readStackOrNothing } from "../stacks/stack-files";
 import type { Template } from "../stacks/template";
@@ -54,8 +54,8 @@ export async function supervise(
   // A write to a closed terminal only fails, but one to a closed pipe would end Terraform.
   const outputs = [1, 2].map((descriptor) => (isatty(descriptor) && !changes ? "inherit" : "pipe"));
   const env = { ...process.env, ...agent, CDKTF_MESOS_SUPERVISED: "yes" };
-  const [file, words] = changes && isatty(1) ? inOnePipe(program, args) : [program, args];
-  const child = spawn(file, words, { env, stdio: ["inherit", ...outputs], detached: true });
+  const [file, fileArgs] = changes && isatty(1) ? inOnePipe(program, args) : [program, args];
+  const child = spawn(file, fileArgs, { env, stdio: ["inherit", ...outputs], detached: true });
   const chunks: Buffer[] = [];
   child.stdout?.on("data", (data: Buffer) => (chunks.push(data), process.stdout.write(data)));
   child.stderr?.on("data", (data: Buffer) => (chunks.push(data), process.stderr.write(data)));

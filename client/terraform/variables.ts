@@ -24,9 +24,9 @@ export function checkVariables(options: VariableOptions, templates: readonly Tem
   const known = [...new Set(templates.flatMap(({ variable = {} }) => Object.keys(variable)))].sort();
   for (const text of options.var ?? []) {
     if (!text.includes("=")) throw new Error("--var must be NAME=VALUE, got a text without =");
-    if (known.includes(nameOf(text))) continue;
+    if (known.includes(variableName(text))) continue;
     throw new Error(
-      `--var must name a variable, got ${JSON.stringify(nameOf(text))}; the stacks have ${known.join(", ") || "none"}`,
+      `--var must name a variable, got ${JSON.stringify(variableName(text))}; the stacks have ${known.join(", ") || "none"}`,
     );
   }
 }
@@ -43,11 +43,11 @@ export function variableArguments(
   const files = [...variableFiles(project), ...(options.varFile ?? []).map((file) => path.resolve(file))];
   return [
     ...files.map((file) => `-var-file=${file}`),
-    ...(options.var ?? []).filter((text) => nameOf(text) in variable).map((text) => `-var=${text}`),
+    ...(options.var ?? []).filter((text) => variableName(text) in variable).map((text) => `-var=${text}`),
   ];
 }
 
-function nameOf(text: string): string {
+function variableName(text: string): string {
   return text.slice(0, text.indexOf("="));
 }
 

@@ -1,7 +1,7 @@
 import { markdownTable } from "../results/markdown-table";
 
 /** A goal, the result, and whether it meets the goal. */
-export interface Verdict {
+export interface GoalResult {
   readonly goal: string;
   readonly reached: string;
   readonly met: boolean;
@@ -13,23 +13,23 @@ export interface Findings {
   readonly text?: string;
   /** Further figures, which are printed but not written into the manual. */
   readonly details?: string;
-  readonly verdicts: readonly Verdict[];
+  readonly goals: readonly GoalResult[];
   /** Pictures that the text shows, by their file names beside the page. */
   readonly pictures?: Readonly<Record<string, string>>;
 }
 
 /** A goal that is met by this value or a greater one. */
-export function atLeast(goal: number, what: string, value: number): Verdict {
+export function atLeast(goal: number, what: string, value: number): GoalResult {
   return { goal: `at least ${goal} ${what}`, reached: figure(value), met: value >= goal };
 }
 
 /** A goal that is met by this value or a smaller one. */
-export function atMost(goal: number, what: string, value: number): Verdict {
+export function atMost(goal: number, what: string, value: number): GoalResult {
   return { goal: `at most ${goal} ${what}`, reached: figure(value), met: value <= goal };
 }
 
 /** The goals' results as a Markdown table. */
-export function verdictTable(list: readonly Verdict[]): string {
+export function goalTable(list: readonly GoalResult[]): string {
   return markdownTable(
     ["goal", "reached", "met"],
     list.map(({ goal, reached, met }) => [goal, reached, met ? "yes" : "NO"]),

@@ -1,4 +1,4 @@
-import { atMost, type Verdict } from "./goal";
+import { atMost, type GoalResult } from "./goal";
 import type { LaunchRun } from "./launch-run";
 import { markdownTable } from "../results/markdown-table";
 import { ratio } from "./ratio";
@@ -49,7 +49,7 @@ export function launchTables({ runs, ours, slow, chain }: LaunchResults): string
 }
 
 /** Compares the results with the goals of the project. */
-export function launchVerdicts({ runs, ours, slow, few, many, waves, chain }: LaunchResults): Verdict[] {
+export function launchGoals({ runs, ours, slow, few, many, waves, chain }: LaunchResults): GoalResult[] {
   const { firstDeploy, secondDeploy } = runOf(runs, ours).figures;
   const part = runOf(runs, slow).figures.servicesPart;
   return [

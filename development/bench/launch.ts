@@ -4,7 +4,7 @@ import { DEFAULT_PERIODS } from "../../machines/runtime/model/periods";
 import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
 import { SHOP_VOLUMES } from "../../lib/sock-shop/shop-volumes";
 import type { Findings } from "./goal";
-import { launchTables, launchVerdicts } from "./launch-report";
+import { launchTables, launchGoals } from "./launch-report";
 import { launchOnce, type LaunchRun, type LaunchWay } from "./launch-run";
 import { longestChain } from "./longest-chain";
 import { medianOf } from "./median";
@@ -24,14 +24,14 @@ export async function measureLaunch(): Promise<Findings> {
   };
   const usual = { ...ours, name: "10 at once, as Terraform does by itself", parallelism: 10 };
   // as a script does that starts one when the previous one runs, and watches none of them
-  const inTurn = { ...ours, name: "one after another, not watched", parallelism: 1, stableSec: 0 };
+  const serial = { ...ours, name: "one after another, not watched", parallelism: 1, stableSec: 0 };
   // once is enough, because it waits more than it computes; it also fills the caches, because it comes first
-  const once = await launchInTurn([inTurn], 1);
+  const once = await launchAlternately([serial], 1);
   const many = manyWays();
-  const manyRuns = await launchInTurn(Object.values(many), 1);
+  const manyRuns = await launchAlternately(Object.values(many), 1);
   const chain = longestChain(SOCK_SHOP_SERVICES);
   const results = {
-    runs: new Map([...(await launchInTurn([ours, usual, slow], ROUNDS)), ...once, ...manyRuns]),
+    runs: new Map([...(await launchAlternately([ours, usual, slow], ROUNDS)), ...once, ...manyRuns]),
     ours: ours.name,
     slow: slow.name,
     few: many.few.name,
@@ -44,7 +44,7 @@ export async function measureLaunch(): Promise<Findings> {
       stableSec: DEFAULT_PERIODS.CHECKED_SEC,
     },
   };
-  return { details: launchTables(results), verdicts: launchVerdicts(results) };
+  return { details: launchTables(results), goals: launchGoals(results) };
 }
 
 /** Ways with independent tasks: few, many, and many at Terraform's default parallelism. */
@@ -59,7 +59,10 @@ function manyWays() {
 }
 
 /** Measures the ways alternately, A B A B, so that a slow moment of the machine affects all alike. Returns the median of each. */
-async function launchInTurn(ways: readonly LaunchWay[], rounds: number): Promise<Map<string, LaunchRun>> {
+async function launchAlternately(
+  ways: readonly LaunchWay[],
+  rounds: number,
+): Promise<Map<string, LaunchRun>> {
   const runs = new Map(ways.map(({ name }): [string, LaunchRun[]] => [name, []]));
   for (let round = 0; round < rounds; round++) {
     for (const way of ways) runs.get(way.name)?.push(await launchOnce(way));

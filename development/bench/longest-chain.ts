@@ -15,6 +15,6 @@ function chainTo(service: Linked, byName: ReadonlyMap<string, Linked>): Linked[]
 }
 
 function longest(chains: readonly Linked[][]): Linked[] {
-  const steps = (chain: Linked[]) => chain.length + chain.filter(({ dataPath }) => dataPath).length;
-  return chains.reduce((best, chain) => (steps(chain) > steps(best) ? chain : best), []);
+  const lengthOf = (chain: Linked[]) => chain.length + chain.filter(({ dataPath }) => dataPath).length;
+  return chains.reduce((best, chain) => (lengthOf(chain) > lengthOf(best) ? chain : best), []);
 }

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism, totalmem } from "node:os";
 import { dirname, join } from "node:path";
 import { ignoreClosedOutput } from "../../client/terminal/print";
-import { type Findings, verdictTable } from "./goal";
+import { type Findings, goalTable } from "./goal";
 import { measureAgents } from "./agents/agents";
 import { measureBoot } from "./boot/boot";
 import { measureCommands } from "./commands/commands";
@@ -71,15 +71,15 @@ function forgetSettings(): void {
 }
 
 async function play(part: string, write: boolean, mesosMaster?: string): Promise<void> {
-  const { text, details, verdicts, pictures = {} } = await (PARTS[part] as Part)(mesosMaster);
-  const results = [`Machine: ${machine()}.`, text, verdictTable(verdicts)].filter(Boolean).join("\n\n");
+  const { text, details, goals, pictures = {} } = await (PARTS[part] as Part)(mesosMaster);
+  const results = [`Machine: ${machine()}.`, text, goalTable(goals)].filter(Boolean).join("\n\n");
   process.stdout.write(`${results}\n\n`);
   if (details !== undefined) process.stdout.write(`${details}\n\n`);
   if (write) {
     writeFileSync(PAGE, withResults(readFileSync(PAGE, "utf8"), part, results));
     for (const [name, picture] of Object.entries(pictures)) writeFileSync(join(dirname(PAGE), name), picture);
   }
-  if (verdicts.some(({ met }) => !met)) process.exitCode = 1;
+  if (goals.some(({ met }) => !met)) process.exitCode = 1;
 }
 
 function machine(): string {

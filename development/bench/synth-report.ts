@@ -1,5 +1,5 @@
 import type { Medians } from "./comparison";
-import { atLeast, atMost, type Verdict } from "./goal";
+import { atLeast, atMost, type GoalResult } from "./goal";
 import { markdownTable } from "../results/markdown-table";
 import type { Measurement } from "./measurement";
 import { ratio } from "./ratio";
@@ -34,7 +34,7 @@ export function synthTables({ ways, ourWay, agents, tasks }: SynthResults): stri
 }
 
 /** Compares the results with the goals of the project. */
-export function synthVerdicts({ ways, ourWay, agents, tasks }: SynthResults, stockWay: string): Verdict[] {
+export function synthGoals({ ways, ourWay, agents, tasks }: SynthResults, stockWay: string): GoalResult[] {
   const [ours, stock] = [ways.get(ourWay), ways.get(stockWay)] as [Measurement, Measurement];
   return [
     atLeast(15, "times faster than the stock way", stock.seconds / ours.seconds),

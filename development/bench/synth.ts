@@ -8,7 +8,7 @@ import type { Findings } from "./goal";
 import { measure, type Program } from "./measurement";
 import { agentsApp, bareCdktf, firstRun, ourApp, stockApp, tasksApp } from "./programs";
 import { checkSameStacks, writeStockProject } from "./stock/stock-project";
-import { type Curve, synthTables, synthVerdicts } from "./synth-report";
+import { type Curve, synthTables, synthGoals } from "./synth-report";
 
 const REPOSITORY = join(__dirname, "../..");
 const STOCK = join(REPOSITORY, "dist/bench/stock");
@@ -30,7 +30,7 @@ export async function measureSynth(): Promise<Findings> {
       agents: await curve((count) => agentsApp(count, copy)),
       tasks: await curve((count) => tasksApp(count, copy)),
     };
-    return { details: synthTables(results), verdicts: synthVerdicts(results, STOCK_WAY) };
+    return { details: synthTables(results), goals: synthGoals(results, STOCK_WAY) };
   } finally {
     rmSync(copy, { recursive: true, force: true });
   }

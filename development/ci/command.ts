@@ -50,8 +50,8 @@ export async function runCi(args: readonly string[], setup: Setup): Promise<bool
 
 function requireRecordable([changed]: readonly string[]): void {
   const variable = NARROWING.find((name) => name in process.env);
-  const obstacle = changed ? `${changed} has uncommitted changes` : variable && `${variable} is set`;
-  if (obstacle !== undefined) throw new Error(`this run cannot be recorded, because ${obstacle}`);
+  const blocker = changed ? `${changed} has uncommitted changes` : variable && `${variable} is set`;
+  if (blocker !== undefined) throw new Error(`this run cannot be recorded, because ${blocker}`);
 }
 
 /** Writes the row of a stage as soon as it has ended, if the tree was that of the commit both before and after it. */

@@ -16,13 +16,13 @@ interface Process {
  */
 export async function endSession(leader: number, graceSeconds: number): Promise<void> {
   const deadline = Date.now() + 1000 * graceSeconds;
-  const asked = new Set<number>();
+  const signalled = new Set<number>();
   let left = family(leader, []);
   while (left.length > 0 && Date.now() < deadline) {
     const groups = left.map(({ group }) => group);
     for (const group of groups.includes(leader) ? [leader] : groups) {
-      if (!asked.has(group)) signal(group, "SIGTERM");
-      asked.add(group);
+      if (!signalled.has(group)) signal(group, "SIGTERM");
+      signalled.add(group);
     }
     await sleep(200);
     left = family(leader, left);

@@ -16,7 +16,7 @@ const OPTIONS = { help: FLAG, status: FLAG, record: FLAG } as const;
 
 /** @throws Error if an option is unknown, or does not go with another */
 export function parseRequest(args: readonly string[]): Request {
-  const unknown = args.find((word) => /^--./.test(word) && !(word.slice(2).replace(/=.*/, "") in OPTIONS));
+  const unknown = args.find((arg) => /^--./.test(arg) && !(arg.slice(2).replace(/=.*/, "") in OPTIONS));
   if (unknown !== undefined) throw new Error(`there is no option ${unknown}; see .ci/run --help`);
   const { values, positionals } = parseArgs({ args: [...args], allowPositionals: true, options: OPTIONS });
   if (values.status && (values.record || positionals.length > 0))

@@ -37,10 +37,10 @@ export class StageRunner {
     const { interrupt } = this.options;
     const outcomes: (Outcome | Promise<Outcome>)[] = [];
     for (const stage of stages) {
-      if (stage.obstacle === undefined) await this.waitForRoom(stage, stage.steps[0]?.weight ?? 0);
-      const obstacle = interrupt.aborted ? interrupt.reason : stage.obstacle;
+      if (stage.blocker === undefined) await this.waitForCapacity(stage, stage.steps[0]?.weight ?? 0);
+      const blocker = interrupt.aborted ? interrupt.reason : stage.blocker;
       outcomes.push(
-        obstacle ? failure(`${stage.name}: not run: ${obstacle}`) : (await this.start(stage)).ended,
+        blocker ? failure(`${stage.name}: not run: ${blocker}`) : (await this.start(stage)).ended,
       );
     }
     return sum(await Promise.all(outcomes));
@@ -57,7 +57,7 @@ export class StageRunner {
     interrupt.addEventListener("abort", stop);
     const steps: Promise<Outcome>[] = [];
     for (const step of stage.steps) {
-      if (steps.length > 0) await this.waitForRoom(stage, step.weight);
+      if (steps.length > 0) await this.waitForCapacity(stage, step.weight);
       const outcome: Promise<Outcome> = this.runAndPrint(stage, step, limit.signal).finally(() =>
         this.running.delete(outcome),
       );
@@ -68,14 +68,14 @@ export class StageRunner {
       clearTimeout(timer);
       interrupt.removeEventListener("abort", stop);
       const outcome = sum(outcomes);
-      if (steps.length > 1) this.printVerdict(stage.name, outcome, began);
+      if (steps.length > 1) this.printResult(stage.name, outcome, began);
       if (!interrupt.aborted) report(outcome, secondsSince(began));
       return outcome;
     });
     return { ended };
   }
 
-  private async waitForRoom(stage: Selected, weight: number): Promise<void> {
+  private async waitForCapacity(stage: Selected, weight: number): Promise<void> {
     const { cores, stagesAtOnce } = this.options;
     while (this.running.size > 0) {
       const others = [...this.running.values()];
@@ -108,13 +108,13 @@ export class StageRunner {
     print(`${secondsSince(this.began)} s: ${title} begins; its log is ${logOf(step)}`);
     const outcome = await runStep(step, this.options, signal);
     print(`\n===== ${title} =====\n${readFileSync(join(root, logOf(step)), "utf8").trimEnd()}`);
-    this.printVerdict(title, outcome, began);
+    this.printResult(title, outcome, began);
     return { ...outcome, failures: outcome.failures.map((text) => `${title}: ${text}`) };
   }
 
-  private printVerdict(title: string, outcome: Outcome, began: number): void {
-    const verdict = outcome.failures.length === 0 ? "passed" : "FAILED";
+  private printResult(title: string, outcome: Outcome, began: number): void {
+    const result = outcome.failures.length === 0 ? "passed" : "FAILED";
     const times = `${secondsSince(began)} s, with ${Math.round(outcome.processor)} s of processor time`;
-    this.options.print(`===== ${title}: ${verdict} after ${times} (${summaryOf(outcome)}) =====`);
+    this.options.print(`===== ${title}: ${result} after ${times} (${summaryOf(outcome)}) =====`);
   }
 }

@@ -30,7 +30,7 @@ export interface Stage {
   /** They start in this order. */
   readonly steps: readonly Step[];
   /** Why it cannot run on this computer, with the fix. */
-  readonly obstacle?: string;
+  readonly blocker?: string;
 }
 
 /** A stage that takes longer is ended, and has failed. */

@@ -326,7 +326,7 @@ export const STAGES: readonly Stage[] = [
     name: "real-mesos",
     tier: "clusters",
     proves: "the drills that no simulated Mesos can play",
-    obstacle: process.env.LAB_PROGRAMS
+    blocker: process.env.LAB_PROGRAMS
       ? undefined
       : "set LAB_PROGRAMS to a folder with the real programs; docs/contributing/lab.md#with-the-real-programs says how to get them",
     steps: [

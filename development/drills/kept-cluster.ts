@@ -9,7 +9,8 @@ import type { ListedCluster } from "./catalog";
 import { runJest } from "./run-jest";
 
 /** A line of JSON from the process that keeps a cluster. */
-type Answer = { readonly stream: "stdout" | "stderr"; readonly text: string } | { readonly passed: boolean };
+type ResponseLine =
+  { readonly stream: "stdout" | "stderr"; readonly text: string } | { readonly passed: boolean };
 
 /**
  * Starts a cluster, and plays drills on it for other commands until Ctrl-C. It stays up after a failed deploy too.
@@ -41,7 +42,7 @@ export async function keepCluster(cluster: ListedCluster, request: Omit<Request,
     const lines = createInterface({ input: socket }).on("error", () => undefined);
     lines.once("line", (line) => {
       const { only } = JSON.parse(line) as Pick<Request, "only">;
-      queue = queue.then(() => answer(socket, () => play(only)));
+      queue = queue.then(() => respond(socket, () => play(only)));
     });
   }).listen(file);
   await Promise.all([queue, once(server, "close")]);
@@ -82,7 +83,7 @@ export async function playOnKept(cluster: ListedCluster, only?: readonly string[
   const socket = connect(socketOf(cluster));
   socket.write(`${JSON.stringify({ only })}\n`);
   for await (const line of createInterface({ input: socket })) {
-    const message = JSON.parse(line) as Answer;
+    const message = JSON.parse(line) as ResponseLine;
     if ("passed" in message) return message.passed;
     process[message.stream].write(message.text);
   }
@@ -90,9 +91,9 @@ export async function playOnKept(cluster: ListedCluster, only?: readonly string[
 }
 
 /** Sends a copy of all output, and then the result. */
-async function answer(socket: Socket, play: () => Promise<boolean>): Promise<void> {
+async function respond(socket: Socket, play: () => Promise<boolean>): Promise<void> {
   if (!socket.writable) return;
-  const send = (message: Answer): boolean => socket.write(`${JSON.stringify(message)}\n`);
+  const send = (message: ResponseLine): boolean => socket.write(`${JSON.stringify(message)}\n`);
   const undo = (["stdout", "stderr"] as const).map((stream) => {
     const write = process[stream].write.bind(process[stream]);
     process[stream].write = (text: string | Uint8Array, ...rest: unknown[]): boolean => {

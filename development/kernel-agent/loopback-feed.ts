@@ -46,7 +46,7 @@ export class LoopbackFeed {
       {
         topics: { network: topic, routes: topic },
         subscribed: () => topic.flush(),
-        answer: async () => undefined,
+        respond: async () => undefined,
       },
     );
   }

@@ -8,7 +8,7 @@ import { positiveNumber } from "../ci/settings";
 import { RULE_FILES } from "./rule-files";
 import { searchOrder } from "./search-order";
 import { testMutants } from "./stryker";
-import { verdictOf } from "./verdict";
+import { evaluateMutants } from "./result";
 
 /** The files that have changed since the recorded search passed, or else since the version was set. */
 function changedFiles(): string[] {
@@ -47,10 +47,10 @@ async function main(): Promise<boolean> {
       break;
     }
     const source = fs.readFileSync(`machines/${rules.file}`, "utf8");
-    const verdict = verdictOf(rules, source, await testMutants(rules));
-    console.log(verdict.lines.join("\n"));
-    if (!verdict.hasPassed) console.log(`repeat it with: npm run mutants -- ${rules.file}`);
-    hasPassed &&= verdict.hasPassed;
+    const result = evaluateMutants(rules, source, await testMutants(rules));
+    console.log(result.lines.join("\n"));
+    if (!result.hasPassed) console.log(`repeat it with: npm run mutants -- ${rules.file}`);
+    hasPassed &&= result.hasPassed;
   }
   if (!hasPassed)
     console.log("add a test that fails with each survivor; if none can, see machines/launcher/README.md");

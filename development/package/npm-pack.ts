@@ -5,7 +5,7 @@
 import { copyFileSync, existsSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { findOrigin, packOrigin } from "../../cli/new-project/packages";
-import { inSteps } from "../../cli/new-project/run-step";
+import { withProgress } from "../../cli/new-project/run-program";
 
 const FOLDER = join(__dirname, "../../dist/npm-pack");
 
@@ -17,7 +17,7 @@ async function build(): Promise<void> {
   delete env.npm_config_pack_destination;
   const interrupt = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => interrupt.abort());
-  await inSteps(print, (step) => packOrigin(findOrigin(), FOLDER, step, interrupt.signal));
+  await withProgress(print, (phase) => packOrigin(findOrigin(), FOLDER, phase, interrupt.signal));
 }
 
 function replaceTarball(): void {

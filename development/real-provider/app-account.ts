@@ -22,22 +22,22 @@ export async function createExpected(
 }
 
 async function createZone(moto: Moto): Promise<string> {
-  const answer = await moto.send("route53", {
+  const response = await moto.send("route53", {
     path: "/2013-04-01/hostedzone",
     body:
       '<CreateHostedZoneRequest xmlns="https://route53.amazonaws.com/doc/2013-04-01/">' +
       "<Name>shop.example.com</Name><CallerReference>shop</CallerReference></CreateHostedZoneRequest>",
   });
-  return /\/hostedzone\/(\w+)/.exec(answer)?.[1] ?? "";
+  return /\/hostedzone\/(\w+)/.exec(response)?.[1] ?? "";
 }
 
 async function requestCertificate(moto: Moto): Promise<string> {
-  const answer = await moto.send("acm", {
+  const response = await moto.send("acm", {
     headers: {
       "content-type": "application/x-amz-json-1.1",
       "x-amz-target": "CertificateManager.RequestCertificate",
     },
     body: JSON.stringify({ DomainName: "shop.example.com", ValidationMethod: "DNS" }),
   });
-  return (JSON.parse(answer) as { readonly CertificateArn: string }).CertificateArn;
+  return (JSON.parse(response) as { readonly CertificateArn: string }).CertificateArn;
 }

@@ -2,7 +2,7 @@ import type { Combination } from "../../simulation/aws/provider/combination";
 import { isAbsent } from "../../simulation/aws/provider/value";
 import type { Fields } from "../../simulation/aws/provider/value";
 import { withValue } from "./arguments";
-import type { AskedType } from "./asked-type";
+import type { QueriedType } from "./queried-type";
 
 /** One of the words that an argument can have, on which other arguments may depend. */
 export interface Choice {
@@ -15,15 +15,15 @@ export interface Choice {
 
 /** All choices of a type, and the arguments that the provider wants or refuses with them. */
 export async function choicesOf(
-  asked: AskedType,
+  queried: QueriedType,
 ): Promise<{ readonly choices: readonly Choice[]; readonly combinations: readonly Combination[] }> {
   const choices: Choice[] = [];
   const rules: Combination[] = [];
-  for (const argument of asked.found) {
-    for (const value of asked.limits[argument.path]?.oneOf ?? []) {
-      const { config, needs } = await asked.completed(withValue({}, argument, value));
+  for (const argument of queried.found) {
+    for (const value of queried.limits[argument.path]?.oneOf ?? []) {
+      const { config, needs } = await queried.completed(withValue({}, argument, value));
       const choice = { path: argument.path, value, config };
-      rules.push(...needs, ...(argument.path.includes(".") ? [] : await unsupported(asked, choice)));
+      rules.push(...needs, ...(argument.path.includes(".") ? [] : await unsupported(queried, choice)));
       choices.push(choice);
     }
   }
@@ -31,11 +31,11 @@ export async function choicesOf(
 }
 
 /** Arguments that the provider refuses beside a choice. */
-async function unsupported(asked: AskedType, { config }: Choice): Promise<Combination[]> {
+async function unsupported(queried: QueriedType, { config }: Choice): Promise<Combination[]> {
   const found: Combination[] = [];
-  for (const argument of asked.found) {
+  for (const argument of queried.found) {
     if (argument.path.includes(".") || !isAbsent(config[argument.path])) continue;
-    const { refusals } = await asked.plan(withValue(config, argument, asked.samples(argument)[0]));
+    const { refusals } = await queried.plan(withValue(config, argument, queried.samples(argument)[0]));
     for (const { summary } of refusals) {
       const [, name, path, value] = /^(\w+) is not supported with (\w+) = "(.+)"/.exec(summary) ?? [];
       if (name === argument.path && path !== undefined && value !== undefined)

@@ -1,7 +1,7 @@
 import type { Limits } from "../../simulation/aws/provider/limits";
 import { recordedRules } from "../../simulation/aws/provider/recorded-rules";
 import type { Fields } from "../../simulation/aws/provider/value";
-import { type AskedAws, createdObject, type Verdict, verdictOnChange } from "./asked-aws";
+import { type QueriedAws, createdObject, type Decision, decisionOnChange } from "./queried-aws";
 import { type SingleChange, singleChanges } from "./single-changes";
 import type { SynthesizedResource } from "./synthesized";
 
@@ -12,49 +12,49 @@ export interface Difference {
   readonly path: string;
   /** Its new value, as JSON. */
   readonly value: string;
-  readonly real: Verdict;
-  readonly simulated: Verdict;
+  readonly real: Decision;
+  readonly simulated: Decision;
 }
 
 /** Changes one argument at a time in each resource, and asks both providers what they would do. */
 export async function compareChanges(
-  real: AskedAws,
-  simulated: AskedAws,
+  real: QueriedAws,
+  simulated: QueriedAws,
   resources: readonly SynthesizedResource[],
 ): Promise<{ readonly count: number; readonly differences: Difference[] }> {
   const differences: Difference[] = [];
   const seen = new Set<string>();
   for (const { type, address, config } of resources) {
-    const ask = await Promise.all([real, simulated].map((aws) => asker(aws, type, config)));
+    const evaluators = await Promise.all([real, simulated].map((aws) => changeEvaluator(aws, type, config)));
     for (const { path, value, config: changed } of changesOf(simulated, type, config)) {
       const change = { type, path, value: JSON.stringify(value).slice(0, 80) };
       // resources of one type share most of their arguments
       if (seen.has(JSON.stringify(change))) continue;
       seen.add(JSON.stringify(change));
-      const [expected, found] = await Promise.all(ask.map((verdictOf) => verdictOf(changed)));
+      const [expected, found] = await Promise.all(evaluators.map((evaluate) => evaluate(changed)));
       if (path === "" && expected !== "unchanged") {
         throw new Error(
           `${address}: without a change, the real provider's decision must be unchanged, got ${expected}`,
         );
       }
       if (expected !== found) {
-        differences.push({ ...change, real: expected as Verdict, simulated: found as Verdict });
+        differences.push({ ...change, real: expected as Decision, simulated: found as Decision });
       }
     }
   }
   return { count: seen.size, differences };
 }
 
-async function asker(
-  aws: AskedAws,
+async function changeEvaluator(
+  aws: QueriedAws,
   type: string,
   config: Fields,
-): Promise<(changed: Fields) => Promise<Verdict>> {
+): Promise<(changed: Fields) => Promise<Decision>> {
   const prior = await createdObject(aws, type, config);
-  return (changed) => verdictOnChange(aws, type, prior, changed);
+  return (changed) => decisionOnChange(aws, type, prior, changed);
 }
 
-function changesOf(aws: AskedAws, type: string, config: Fields): SingleChange[] {
+function changesOf(aws: QueriedAws, type: string, config: Fields): SingleChange[] {
   const block = aws.block("resource", type);
   const { limits = {} } = recordedRules("resource", type);
   const changes = block === undefined ? [] : singleChanges(block, config, (path) => samplesOf(limits[path]));

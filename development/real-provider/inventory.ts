@@ -42,6 +42,6 @@ export async function inventory(moto: Moto, region?: string): Promise<string[]> 
       body: "{}",
     }),
   );
-  const answers = await Promise.all([...queries, ...others]);
-  return [...new Set(answers.flatMap((answer) => answer.match(IDS) ?? []))].sort();
+  const responses = await Promise.all([...queries, ...others]);
+  return [...new Set(responses.flatMap((response) => response.match(IDS) ?? []))].sort();
 }

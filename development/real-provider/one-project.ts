@@ -54,7 +54,7 @@ export function writeBackend(folder: string, url: string): void {
 export function withoutLogins({ resource = {}, ...template }: Template): object {
   const resources = Object.entries(resource).map(([type, ofType]) => [
     type,
-    Object.fromEntries(Object.entries(ofType).map(([id, args]) => [id, withoutSteps(args)])),
+    Object.fromEntries(Object.entries(ofType).map(([id, args]) => [id, withoutProvisioners(args)])),
   ]);
   return {
     ...template,
@@ -63,7 +63,7 @@ export function withoutLogins({ resource = {}, ...template }: Template): object 
   };
 }
 
-function withoutSteps(args: Block): Block {
+function withoutProvisioners(args: Block): Block {
   return { ...args, provisioner: undefined, connection: undefined };
 }
 

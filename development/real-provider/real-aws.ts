@@ -2,7 +2,7 @@ import type { Block, NestedBlock, ValueType } from "../../simulation/aws/provide
 import { conform, isFields } from "../../simulation/aws/provider/value";
 import type { Fields } from "../../simulation/aws/provider/value";
 import { decodeValue, type DynamicValue, encodeValue } from "../../simulation/aws/provider/wire-value";
-import { type AskedAws, blockOf, type Kind, type ObjectPlan, type Refusal } from "./asked-aws";
+import { type QueriedAws, blockOf, type Kind, type ObjectPlan, type Refusal } from "./queried-aws";
 import { type ProviderClient, startProvider } from "./provider-client";
 
 /** Made-up credentials, and nothing that would ask AWS or a metadata address before the first plan. */
@@ -18,7 +18,7 @@ const SETTINGS = {
 };
 
 /** The real AWS provider, asked directly: it validates and plans, and creates nothing. */
-export class RealAws implements AskedAws {
+export class RealAws implements QueriedAws {
   /** Schemas that were used already. */
   private readonly blocks = new Map<WireSchema | undefined, Block | undefined>();
 

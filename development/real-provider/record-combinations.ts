@@ -2,34 +2,34 @@ import type { Combination } from "../../simulation/aws/provider/combination";
 import type { Block } from "../../simulation/aws/provider/schema";
 import type { Fields } from "../../simulation/aws/provider/value";
 import { type Argument, samplesOf, topOf, withPart, withValue } from "./arguments";
-import type { AskedAws, Kind } from "./asked-aws";
+import type { QueriedAws, Kind } from "./queried-aws";
 import { typedConfig } from "./typed-config";
 
 /** Messages with which a provider refuses a configuration. */
-type Ask = (config: Fields) => Promise<readonly string[]>;
+type Validate = (config: Fields) => Promise<readonly string[]>;
 
 /** Combinations of arguments that a provider refuses. */
 export async function recordCombinations(
-  aws: AskedAws,
+  aws: QueriedAws,
   kind: Kind,
   type: string,
   found: readonly Argument[],
 ): Promise<Combination[]> {
-  const ask: Ask = async (config) => {
+  const validate: Validate = async (config) => {
     const refusals = await aws.validate(kind, type, typedConfig(aws.block(kind, type) as Block, config));
     // the position of a block that appears only once
     return refusals.map(({ summary, detail }) => `${summary}\n${detail}`.replaceAll(".0.", "."));
   };
-  const rules = (await ask({})).flatMap(groupIn);
+  const rules = (await validate({})).flatMap(groupIn);
   // a refused block hides the faults inside it, so each is also asked about alone
   for (const block of new Set(["", ...found.map(({ path }) => (path.includes(".") ? topOf(path) : ""))])) {
     const inside = found.filter(({ path }) => block === "" || path.startsWith(`${block}.`));
     const everything = inside.reduce<Fields>((all, one) => withValue(all, one, samplesOf(one)[0]), {});
     const nothing = inside.reduce<Fields>((all, one) => withValue(all, one, null), {});
-    rules.push(...[...(await ask(nothing)), ...(await ask(everything))].flatMap(groupIn));
-    rules.push(...(await conflicts(everything, ask)));
+    rules.push(...[...(await validate(nothing)), ...(await validate(everything))].flatMap(groupIn));
+    rules.push(...(await conflicts(everything, validate)));
   }
-  rules.push(...(await requirements(found, ask)));
+  rules.push(...(await requirements(found, validate)));
   // the provider reports them in any order
   const texts = new Set(rules.map((rule) => JSON.stringify(rule)));
   return [...texts].sort().map((text) => JSON.parse(text) as Combination);
@@ -48,11 +48,11 @@ function groupIn(message: string): Combination[] {
 }
 
 /** Arguments that need others beside them. */
-async function requirements(found: readonly Argument[], ask: Ask): Promise<Combination[]> {
+async function requirements(found: readonly Argument[], validate: Validate): Promise<Combination[]> {
   const needing: Combination[] = [];
   for (const argument of found) {
     const { path } = argument;
-    const messages = await ask(withValue({}, argument, samplesOf(argument)[0]));
+    const messages = await validate(withValue({}, argument, samplesOf(argument)[0]));
     const names = messages.map((text) => /"([^"]+)": all of `([^`]+)` must/.exec(text) ?? []);
     const all = names.find(([, name]) => name === path)?.[2]?.split(",") ?? [];
     const others = all.filter((name) => name !== path);
@@ -62,11 +62,11 @@ async function requirements(found: readonly Argument[], ask: Ask): Promise<Combi
 }
 
 /** Arguments that may not be set together, each pair once. */
-async function conflicts(everything: Fields, ask: Ask): Promise<Combination[]> {
+async function conflicts(everything: Fields, validate: Validate): Promise<Combination[]> {
   const found = new Map<string, readonly string[]>();
-  const messages = await ask(everything);
+  const messages = await validate(everything);
   for (const argument of new Set(messages.map((text) => conflictIn(text)[0] ?? "").sort())) {
-    const others = await conflictsOf(argument, everything, ask);
+    const others = await conflictsOf(argument, everything, validate);
     const isNew = (other: string) => found.get(other)?.includes(argument) !== true;
     if (argument !== "") found.set(argument, others.filter(isNew));
   }
@@ -76,11 +76,11 @@ async function conflicts(everything: Fields, ask: Ask): Promise<Combination[]> {
 }
 
 /** Arguments that may not be set together with another one. The provider names only the first of them. */
-async function conflictsOf(argument: string, everything: Fields, ask: Ask): Promise<string[]> {
+async function conflictsOf(argument: string, everything: Fields, validate: Validate): Promise<string[]> {
   const found: string[] = [];
   for (;;) {
     const rest = found.reduce((config, path) => withPart(config, path.split("."), null), everything);
-    const [, other] = (await ask(rest)).map(conflictIn).find(([name]) => name === argument) ?? [];
+    const [, other] = (await validate(rest)).map(conflictIn).find(([name]) => name === argument) ?? [];
     if (other === undefined || found.includes(other)) return found.sort();
     found.push(other);
   }

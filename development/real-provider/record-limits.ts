@@ -1,7 +1,7 @@
 import type { Limits } from "../../simulation/aws/provider/limits";
 import type { Block } from "../../simulation/aws/provider/schema";
 import { type Argument, elementOf, withValue } from "./arguments";
-import type { AskedAws, Kind } from "./asked-aws";
+import type { QueriedAws, Kind } from "./queried-aws";
 import { limitsIn } from "./limits-in-messages";
 import { typedConfig } from "./typed-config";
 
@@ -13,7 +13,7 @@ const WRONG = {
 
 /** Values that a provider accepts for the arguments of a type. */
 export async function recordLimits(
-  aws: AskedAws,
+  aws: QueriedAws,
   kind: Kind,
   type: string,
   found: readonly Argument[],
@@ -26,7 +26,7 @@ export async function recordLimits(
   return limits;
 }
 
-async function refusalsOf(aws: AskedAws, kind: Kind, type: string, argument: Argument): Promise<string[]> {
+async function refusalsOf(aws: QueriedAws, kind: Kind, type: string, argument: Argument): Promise<string[]> {
   const element = elementOf(argument.type);
   const messages: string[] = [];
   for (const wrong of element === "string" || element === "number" ? WRONG[element] : []) {

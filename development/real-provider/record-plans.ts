@@ -4,7 +4,7 @@ import type { Block } from "../../simulation/aws/provider/schema";
 import { instancesOf, isAbsent, isKnown } from "../../simulation/aws/provider/value";
 import type { Fields, KnownValue, Value } from "../../simulation/aws/provider/value";
 import { type Argument, elementOf, OF_ALL_TYPES, topOf, withValue } from "./arguments";
-import type { AskedType } from "./asked-type";
+import type { QueriedType } from "./queried-type";
 import { type Choice, choicesOf } from "./choices";
 import { typedConfig } from "./typed-config";
 
@@ -16,49 +16,49 @@ const DEPENDING = ["private_ips"];
  *
  * @param bindings schema of the type in the cdktf bindings
  */
-export async function recordPlans(asked: AskedType, bindings: Block | undefined): Promise<RecordedRules> {
-  const { choices, combinations } = await choicesOf(asked);
-  const { config: base } = await asked.completed({});
+export async function recordPlans(queried: QueriedType, bindings: Block | undefined): Promise<RecordedRules> {
+  const { choices, combinations } = await choicesOf(queried);
+  const { config: base } = await queried.completed({});
   const onlyWith: [string, Condition][] = [];
-  for (const argument of asked.found.filter(({ path }) => !path.includes("."))) {
-    const condition = await conditionOf(asked, argument, base, choices);
+  for (const argument of queried.found.filter(({ path }) => !path.includes("."))) {
+    const condition = await conditionOf(queried, argument, base, choices);
     if (condition !== undefined) onlyWith.push([argument.path, condition]);
   }
   return {
     combinations,
-    defaults: await defaultsOf(asked, base),
-    kept: await keptOf(asked, base, bindings),
+    defaults: await defaultsOf(queried, base),
+    kept: await preservedOf(queried, base, bindings),
     onlyWith: Object.fromEntries(onlyWith),
-    ...(await replacing(asked, base)),
+    ...(await replacing(queried, base)),
   };
 }
 
 /** Arguments whose change replaces an object. */
 async function replacing(
-  asked: AskedType,
+  queried: QueriedType,
   base: Fields,
 ): Promise<Pick<RecordedRules, "replacedBy" | "replacedWhenOff">> {
   const replacedBy: string[] = [];
   const replacedWhenOff: string[] = [];
-  for (const argument of asked.found.filter(({ path }) => !DEPENDING.includes(path))) {
-    const [first, second] = asked.samples(argument);
-    if (!(await replaces(asked, base, argument, first, second))) continue;
+  for (const argument of queried.found.filter(({ path }) => !DEPENDING.includes(path))) {
+    const [first, second] = queried.samples(argument);
+    if (!(await replaces(queried, base, argument, first, second))) continue;
     const isSwitch = elementOf(argument.type) === "bool";
-    const always = !isSwitch || (await replaces(asked, base, argument, second, first));
+    const always = !isSwitch || (await replaces(queried, base, argument, second, first));
     (always ? replacedBy : replacedWhenOff).push(argument.path);
   }
-  return { replacedBy: shortened(replacedBy, asked.found), replacedWhenOff };
+  return { replacedBy: shortened(replacedBy, queried.found), replacedWhenOff };
 }
 
 async function replaces(
-  asked: AskedType,
+  queried: QueriedType,
   base: Fields,
   argument: Argument,
   before: Value,
   after: Value,
 ): Promise<boolean> {
-  const { config } = await asked.completed(withValue(base, argument, before));
-  const effect = await asked.change(config, withValue(config, argument, after));
+  const { config } = await queried.completed(withValue(base, argument, before));
+  const effect = await queried.change(config, withValue(config, argument, after));
   return effect.replacing.includes(topOf(argument.path));
 }
 
@@ -71,14 +71,14 @@ function shortened(paths: readonly string[], found: readonly Argument[]): string
 
 /** The choices with which the change of an argument has an effect; undefined if it always has. */
 async function conditionOf(
-  asked: AskedType,
+  queried: QueriedType,
   argument: Argument,
   base: Fields,
   choices: readonly Choice[],
 ): Promise<Condition | undefined> {
   const hasEffect = async (config: Fields) => {
-    const others = asked.samples(argument).map((value) => withValue(config, argument, value));
-    const effects = await Promise.all(others.map((after) => asked.change(config, after)));
+    const others = queried.samples(argument).map((value) => withValue(config, argument, value));
+    const effects = await Promise.all(others.map((after) => queried.change(config, after)));
     return effects.some(({ isRefused, changed }) => isRefused || changed.includes(argument.path));
   };
   if (await hasEffect(base)) return undefined;
@@ -92,15 +92,15 @@ async function conditionOf(
 }
 
 /** Values that the provider plans for arguments that a configuration does not set. */
-async function defaultsOf(asked: AskedType, base: Fields): Promise<Record<string, KnownValue>> {
+async function defaultsOf(queried: QueriedType, base: Fields): Promise<Record<string, KnownValue>> {
   const found: Record<string, KnownValue> = {};
-  for (const block of ["", ...asked.block.blocks.map(({ name }) => name)]) {
-    const empty = asked.found
+  for (const block of ["", ...queried.block.blocks.map(({ name }) => name)]) {
+    const empty = queried.found
       .filter(({ path }) => topOf(path) === block)
-      .reduce((config, one) => withValue(config, one, one.required ? asked.samples(one)[0] : null), base);
-    const { config } = await asked.completed(empty);
-    const { planned } = await asked.plan(config);
-    Object.assign(found, defaultsIn(asked.block, typedConfig(asked.block, config), planned));
+      .reduce((config, one) => withValue(config, one, one.required ? queried.samples(one)[0] : null), base);
+    const { config } = await queried.completed(empty);
+    const { planned } = await queried.plan(config);
+    Object.assign(found, defaultsIn(queried.block, typedConfig(queried.block, config), planned));
   }
   return found;
 }
@@ -122,28 +122,32 @@ function defaultsIn(block: Block, config: Fields, planned: Fields, prefix = ""):
 }
 
 /** Arguments and blocks that keep their value when they are removed from a configuration, beyond those that the bindings show. */
-async function keptOf(asked: AskedType, base: Fields, bindings: Block | undefined): Promise<string[]> {
-  const own = asked.block.attributes
+async function preservedOf(
+  queried: QueriedType,
+  base: Fields,
+  bindings: Block | undefined,
+): Promise<string[]> {
+  const own = queried.block.attributes
     .filter(({ optional, computed }) => optional && computed)
     .map(({ name }) => name)
     .filter((name) => bindings?.attributes.some((known) => known.name === name && !known.computed));
   const blocks: string[] = [];
-  for (const { name } of asked.block.blocks) {
-    if (isAbsent(base[name]) && (await isKept(asked, base, name))) blocks.push(name);
+  for (const { name } of queried.block.blocks) {
+    if (isAbsent(base[name]) && (await isPreserved(queried, base, name))) blocks.push(name);
   }
   return [...own, ...blocks];
 }
 
 /** Whether a block stays as it was, whatever values its arguments have. */
-async function isKept(asked: AskedType, base: Fields, block: string): Promise<boolean> {
-  const inside = asked.found.filter(({ path }) => path.startsWith(`${block}.`));
-  const answers: boolean[] = [];
+async function isPreserved(queried: QueriedType, base: Fields, block: string): Promise<boolean> {
+  const inside = queried.found.filter(({ path }) => path.startsWith(`${block}.`));
+  const results: boolean[] = [];
   for (const which of [0, 1] as const) {
-    const full = inside.reduce((config, one) => withValue(config, one, asked.samples(one)[which]), base);
-    const { config } = await asked.completed(full);
-    const { planned } = await asked.plan(config);
-    const { isRefused, changed } = await asked.change(config, { ...config, [block]: null });
-    if (!isRefused && !isAbsent(planned[block])) answers.push(!changed.includes(block));
+    const full = inside.reduce((config, one) => withValue(config, one, queried.samples(one)[which]), base);
+    const { config } = await queried.completed(full);
+    const { planned } = await queried.plan(config);
+    const { isRefused, changed } = await queried.change(config, { ...config, [block]: null });
+    if (!isRefused && !isAbsent(planned[block])) results.push(!changed.includes(block));
   }
-  return answers.length > 0 && answers.every(Boolean);
+  return results.length > 0 && results.every(Boolean);
 }

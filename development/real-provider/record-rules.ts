@@ -1,8 +1,8 @@
 import type { RecordedRules } from "../../simulation/aws/provider/recorded-rules";
 import type { Block } from "../../simulation/aws/provider/schema";
 import { argumentsOf } from "./arguments";
-import { type AskedAws, blockOf, type Kind } from "./asked-aws";
-import { AskedType } from "./asked-type";
+import { type QueriedAws, blockOf, type Kind } from "./queried-aws";
+import { QueriedType } from "./queried-type";
 import { recordCombinations } from "./record-combinations";
 import { recordLimits } from "./record-limits";
 import { recordPlans } from "./record-plans";
@@ -13,7 +13,7 @@ import { recordPlans } from "./record-plans";
  * @param bindings schema of the type in the cdktf bindings, which may be older than the provider
  */
 export async function recordRules(
-  aws: AskedAws,
+  aws: QueriedAws,
   kind: Kind,
   type: string,
   bindings?: Block,
@@ -21,7 +21,7 @@ export async function recordRules(
   const found = argumentsOf(blockOf(aws, kind, type));
   const limits = await recordLimits(aws, kind, type, found);
   const combinations = await recordCombinations(aws, kind, type, found);
-  const plans = kind === "data" ? {} : await recordPlans(new AskedType(aws, type, limits), bindings);
+  const plans = kind === "data" ? {} : await recordPlans(new QueriedType(aws, type, limits), bindings);
   const rules = { limits, ...plans, combinations: [...combinations, ...(plans.combinations ?? [])] };
   return Object.fromEntries(Object.entries(rules).filter(([, rule]) => Object.keys(rule).length > 0));
 }

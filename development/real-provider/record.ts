@@ -10,7 +10,7 @@ import {
   type RecordedRules,
   recordedRules,
 } from "../../simulation/aws/provider/recorded-rules";
-import type { Kind } from "./asked-aws";
+import type { Kind } from "./queried-aws";
 import { providerProgram, REQUIRED_VERSION } from "./installed";
 import { RealAws } from "./real-aws";
 import { recordRules } from "./record-rules";

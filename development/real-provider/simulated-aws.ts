@@ -7,12 +7,12 @@ import type { Block } from "../../simulation/aws/provider/schema";
 import { Schemas } from "../../simulation/aws/provider/schemas";
 import { validateConfig } from "../../simulation/aws/provider/validate";
 import type { Fields } from "../../simulation/aws/provider/value";
-import type { AskedAws, Kind, ObjectPlan, Refusal } from "./asked-aws";
+import type { QueriedAws, Kind, ObjectPlan, Refusal } from "./queried-aws";
 
 const SETTINGS = { region: "eu-west-1", defaultTags: null };
 
 /** The simulated AWS provider, asked without Terraform. */
-export class SimulatedAws implements AskedAws {
+export class SimulatedAws implements QueriedAws {
   private readonly schemas = new Schemas(new Bindings("aws", join(__dirname, "../..")), awsProvider);
 
   block(kind: Kind, type: string): Block | undefined {

@@ -1,5 +1,5 @@
 import type { Fields } from "../../simulation/aws/provider/value";
-import type { Kind } from "./asked-aws";
+import type { Kind } from "./queried-aws";
 
 /** A resource or data source that is wrong, or looks so. */
 export interface WrongResource {
@@ -177,7 +177,13 @@ const DATA_SOURCES: Readonly<Record<string, readonly Case[]>> = {
 
 function casesOf(kind: Kind, cases: Readonly<Record<string, readonly Case[]>>): WrongResource[] {
   return Object.entries(cases).flatMap(([type, ofType]) =>
-    ofType.map(([fault, config, verdict]) => ({ kind, type, fault, config, refused: verdict === undefined })),
+    ofType.map(([fault, config, decision]) => ({
+      kind,
+      type,
+      fault,
+      config,
+      refused: decision === undefined,
+    })),
   );
 }
 

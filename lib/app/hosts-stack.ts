@@ -8,7 +8,7 @@ import type { IVolume } from "../task/volumes/volume";
 import { addShopVolumes, SHOP_VOLUMES } from "../sock-shop/shop-volumes";
 import { WeaveNetwork } from "../network/weave-network";
 import { agentResources, defaultSettings, type Settings } from "./settings/settings";
-import { hostsKey, keepData } from "./live-cluster-rules/kept-data";
+import { hostsKey, preserveDataKeys } from "./live-cluster-rules/preserved-data";
 import { recordSettings } from "./live-cluster-rules/settings-check";
 import { checkPrivateKeyFirst } from "./preflight";
 import type { ArtifactSettings } from "./settings/artifact-settings";
@@ -65,7 +65,7 @@ export class HostsStack extends TerraformStack {
     addClusterOutputs(this, cluster, settings, variables, bastion);
     this.#addOutputs(cluster, hosts);
     const record = recordSettings(this, settings);
-    keepData(record, settings, [hostsKey(true)]);
+    preserveDataKeys(record, settings, [hostsKey(true)]);
     checkPrivateKeyFirst(this, variables, record);
   }
 

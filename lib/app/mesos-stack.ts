@@ -15,9 +15,9 @@ import { addShopVolumes } from "../sock-shop/shop-volumes";
 import { WeaveNetwork } from "../network/weave-network";
 import { agentResources, defaultSettings, type Settings } from "./settings/settings";
 import { addAwsProvider } from "./aws-provider";
-import { groupsKey, hostsKey, keepData } from "./live-cluster-rules/kept-data";
-import { recordWithNetwork, recordWithoutNetwork } from "./live-cluster-rules/kept-network";
-import { keepRegion, keepSshUser } from "./live-cluster-rules/settings-check";
+import { groupsKey, hostsKey, preserveDataKeys } from "./live-cluster-rules/preserved-data";
+import { recordWithNetwork, recordWithoutNetwork } from "./live-cluster-rules/preserved-network";
+import { preserveRegion, preserveSshUser } from "./live-cluster-rules/settings-check";
 import { refuseSecondCluster } from "./live-cluster-rules/second-cluster";
 import { checkPrivateKeyFirst } from "./preflight";
 import type { ArtifactSettings } from "./settings/artifact-settings";
@@ -72,9 +72,9 @@ export class MesosStack extends TerraformStack {
       network === undefined
         ? recordWithoutNetwork(this, settings)
         : recordWithNetwork(this, settings, cluster, network);
-    keepData(record, settings, [groupsKey(this, groups), hostsKey(false)]);
-    keepRegion(record);
-    keepSshUser(record, settings.machineSystem);
+    preserveDataKeys(record, settings, [groupsKey(this, groups), hostsKey(false)]);
+    preserveRegion(record);
+    preserveSshUser(record, settings.machineSystem);
     refuseSecondCluster(this, settings, checkPrivateKeyFirst(this, variables, record));
   }
 
@@ -121,7 +121,7 @@ export class MesosStack extends TerraformStack {
 
   /** Lets shop_cidrs reach the shop: its load balancer if there is one, else every agent. */
   #openShop(cluster: MesosCluster, settings: Settings, cidrs: string[]): string[] {
-    cluster._launcher.servedPorts.add(SHOP_PORT);
+    cluster._registry.servedPorts.add(SHOP_PORT);
     if (!settings.loadBalancer) {
       cluster.allowToAgents("Shop", SHOP_PORT, cidrs, "the shop from shop_cidrs");
       cluster.allowToAgents("ShopHttps", SHOP_HTTPS_PORT, cidrs, "routes over HTTPS from shop_cidrs");

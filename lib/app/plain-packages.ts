@@ -18,9 +18,9 @@ const cdktf = join(ownRequire.resolve("cdktf"), "../..");
 // A project may install cdktn under the name cdktf. Its code still changes, so it is loaded in the usual way.
 const manifest = join(cdktf, "package.json");
 if (existsSync(manifest) && (ownRequire(manifest) as { name: string }).name === "cdktf")
-  cacheModules(dirname(cdktf), "cdktf-mesos-code", nameOf);
+  cacheModules(dirname(cdktf), "cdktf-mesos-code", moduleName);
 
-function nameOf(file: string): string | undefined {
+function moduleName(file: string): string | undefined {
   if (file.startsWith(YAML)) return `yaml/${file.slice(YAML.length)}`;
   return file.startsWith(LIBRARY) ? file.slice(LIBRARY.length) : PACKAGE.exec(file)?.[0];
 }

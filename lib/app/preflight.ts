@@ -1,6 +1,6 @@
 import type { TerraformResource, TerraformStack } from "cdktf";
 import { waitFor } from "../ssh/private-key";
-import { localStep } from "../ssh/provisioner";
+import { localProvisioner } from "../ssh/provisioner";
 import { TerraformData } from "../private/terraform-data";
 import { withMetadata } from "../private/with-metadata";
 
@@ -22,7 +22,7 @@ export function checkPrivateKeyFirst(
   const check = new TerraformData(stack, "Preflight", {
     triggersReplace: { private_key_file: privateKeyFile },
     dependsOn: [settingsCheck],
-    provisioners: [localStep(stack, "check-private-key", { file: privateKeyFile })],
+    provisioners: [localProvisioner(stack, "check-private-key", { file: privateKeyFile })],
   });
   if (registryAuth !== undefined)
     check.addOverride("lifecycle.precondition", [

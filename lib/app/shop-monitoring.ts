@@ -12,7 +12,7 @@ import type { TerraformData } from "../private/terraform-data";
 import { type AlertSettings, PAGE_PASSWORD } from "./settings/monitoring-settings";
 import { hasMonitoring, type Settings, volumeMachine } from "./settings/settings";
 import type { Variables } from "./variables/variables";
-import { addCheck } from "../private/kept-value";
+import { addCheck } from "../private/preserved-value";
 
 /** Gives the cluster in the stack `mesos` what the monitoring in the stack `sock-shop` needs. */
 export function prepareMonitoring(cluster: MesosCluster | HostCluster, settings: Settings): void {

@@ -10,13 +10,13 @@ import type { IMesosCluster } from "../workloads/i-mesos-cluster";
 import { MesosCluster } from "../cluster/aws/mesos-cluster";
 import { hasOwnLogin, type MesosHost } from "../ssh/mesos-host";
 import type { IVolume } from "../task/volumes/volume";
-import { keepValue } from "../private/kept-value";
+import { preserveValue } from "../private/preserved-value";
 import { SHOP_VOLUMES } from "../sock-shop/shop-volumes";
 import { ownProps } from "../private/checked-props";
 import { SockShop } from "../sock-shop/sock-shop";
 import { agentResources, type Settings, volumeMachine } from "./settings/settings";
 import { AwsProviderIfNeeded } from "./aws-provider";
-import { historySizeKey, keepData } from "./live-cluster-rules/kept-data";
+import { historySizeKey, preserveDataKeys } from "./live-cluster-rules/preserved-data";
 import { compareWithCluster } from "./live-cluster-rules/settings-check";
 import { checkPrivateKeyFirst } from "./preflight";
 import type { GroupSettings } from "./settings/context-objects";
@@ -70,8 +70,8 @@ export class SockShopStack extends TerraformStack {
 
     const deployed = `data.terraform_remote_state.${mesos.friendlyUniqueId}.outputs.${CLUSTER_OUTPUT}`;
     const record = compareWithCluster(this, settings, deployed);
-    keepValue(record, "workspace", state.workspaceOf("mesos"), otherWorkspace);
-    keepData(record, settings, [historySizeKey(settings)]);
+    preserveValue(record, "workspace", state.workspaceOf("mesos"), otherWorkspace);
+    preserveDataKeys(record, settings, [historySizeKey(settings)]);
     requireMonitoring(record, settings, deployed);
     checkPrivateKeyFirst(this, { privateKeyFile: variables.privateKeyFile }, record);
   }

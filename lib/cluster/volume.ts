@@ -5,7 +5,7 @@ import { isOwnerName } from "../private/owner-name";
 import { validateKind, validateKinds } from "../private/property-kinds";
 import { checkedProps } from "../private/checked-props";
 import { guestOn, nameOn } from "../private/environments";
-import { Launcher } from "../deployment/launcher";
+import { TaskRegistry } from "../deployment/task-registry";
 import { validateStack } from "../task/properties/resolve-task";
 import { Volumes } from "../task/volumes/volumes";
 import { ImportedCluster } from "./imported/imported-cluster";
@@ -87,7 +87,7 @@ export class Volume extends Construct implements IVolume {
     }
     const { isOnAws } = volumes.agents;
     checkedProps(this, isOnAws ? "VolumeProps" : "HostVolumeProps", options);
-    Launcher.of(cluster).files.requireGate();
+    TaskRegistry.of(cluster).files.requireGate();
     const volume = volumes.add(volumeName, options);
     this.volumeName = volume.volumeName;
     this.volumeId = volume.volumeId;

@@ -3,7 +3,7 @@ import type { Construct } from "constructs";
 import { PropertyError, ValidationError } from "../errors";
 import { validateNetworks, validateRouteNetworks } from "../network/cidr-checks";
 import { guestOn } from "../private/environments";
-import { Launcher } from "../deployment/launcher";
+import { TaskRegistry } from "../deployment/task-registry";
 import { validateProtection } from "../task/properties/protection-checks";
 import { TASK_RULES } from "../task/properties/task-rules";
 import { validateDataFolders } from "../task/properties/task-volume";
@@ -117,7 +117,7 @@ export function validateProps(scope: Construct, props: ComposeApplicationProps):
 
 function validatePortCidrs(scope: Construct, { cluster, portCidrs }: ComposeApplicationProps): void {
   validateNetworks(scope, "portCidrs", portCidrs);
-  const { routers } = Launcher.of(cluster);
+  const { routers } = TaskRegistry.of(cluster);
   if (!portCidrs?.length || routers?.options !== undefined || guestOn(cluster) !== undefined) return;
   throw new ValidationError(
     scope,

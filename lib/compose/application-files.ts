@@ -20,16 +20,16 @@ export function readApplication(
   findings: Findings,
   environment = ownEnvironment(),
 ): ReadProject | undefined {
-  const [variables, asked] = [shellVariables(environment), new Set<string>()];
+  const [variables, requested] = [shellVariables(environment), new Set<string>()];
   const shell = (name: string) => {
-    asked.add(name);
+    requested.add(name);
     return variables(name);
   };
   const read = readProject({ ...source, shell }, findings);
   if (read && source.sources && source.environment)
-    refuseForeignExports(read.tree, asked, variables, source.sources, findings);
+    refuseForeignExports(read.tree, requested, variables, source.sources, findings);
   // After `COLOR=blue npx …`, nothing shows that the user has set it.
-  for (const name of asked) {
+  for (const name of requested) {
     const setter = setterOf(name, environment);
     if (setter === undefined || read === undefined || read.lookup(name) !== undefined) continue;
     const text = `${setter} sets the variable ${name} for itself, so it counts as not set; to give it a value, set it in .env`;

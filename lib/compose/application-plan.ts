@@ -1,7 +1,7 @@
 import { dirname, resolve } from "node:path";
 import type { Construct } from "constructs";
 import { HostCluster } from "../cluster/hosts/host-cluster";
-import { Launcher } from "../deployment/launcher";
+import { TaskRegistry } from "../deployment/task-registry";
 import { Volumes } from "../task/volumes/volumes";
 import { MesosCluster } from "../cluster/aws/mesos-cluster";
 import { originalProject } from "../task/images/image-plan";
@@ -16,7 +16,7 @@ import { ImageCatalog } from "../task/images/lookup/image-catalog";
 import { isLeftOut, withJobs } from "./planning/choice";
 import { withDataFolders } from "./planning/data-folders";
 import { composeFilesOf } from "./planning/images";
-import { withLentBuilds } from "./planning/lent-builds";
+import { withSharedBuilds } from "./planning/shared-builds";
 import { reportMailServers } from "./planning/local-urls";
 import { requireRoles } from "./planning/placement";
 import { type PlannedService, type PlanOptions, planServices } from "./planning/plan";
@@ -45,7 +45,7 @@ export interface ApplicationPlan {
   /** These and the services of other profiles, for the command `run`. */
   readonly outline: readonly OutlinedService[];
   /** Whether a service has data, or the file declares a volume, whose service may come back. */
-  readonly keepsData: boolean;
+  readonly storesData: boolean;
   /** The results of its image lookups, which only a synth saves. */
   readonly catalog: ImageCatalog;
   /** The variables that its files ask for. */
@@ -93,10 +93,11 @@ export function applicationPlan(
     sources: source.sources,
     ...fromCluster(props),
   };
-  const planned = read ? planWithPorts(withLentBuilds(read, settings, found), settings, found, props) : [];
+  const planned = read ? planWithPorts(withSharedBuilds(read, settings, found), settings, found, props) : [];
   const services = withDataFolders(planned, props.dataFolders);
   reportClusterLimits(services, props);
-  for (const { service } of services) requireRoles(scope, service, () => Launcher.of(props.cluster).agents);
+  for (const { service } of services)
+    requireRoles(scope, service, () => TaskRegistry.of(props.cluster).agents);
   return {
     applicationName,
     folder,
@@ -104,7 +105,7 @@ export function applicationPlan(
     services,
     catalog,
     outline: read ? outlineOf(read, services, props, applicationName) : [],
-    keepsData: services.some(hasData) || membersOf(find(read?.tree, "volumes")).size > 0,
+    storesData: services.some(hasData) || membersOf(find(read?.tree, "volumes")).size > 0,
     variables: variablesIn(found),
     unsetSecrets: read ? unsetSecrets(services, read.tree, found.variables) : [],
     envFile: source.environment?.ownFile(".env") ?? ".env",
@@ -143,7 +144,7 @@ function hasData({ imageVolumes, mounts }: PlannedService): boolean {
 
 function reportClusterLimits(services: PlannedService[], { cluster }: ComposeApplicationProps): void {
   if (!(cluster instanceof HostCluster)) reportMailServers(services);
-  if (!cluster._launcher.fixedAddresses)
+  if (!cluster._registry.fixedAddresses)
     for (const { service, isJob } of services) if (!isJob) reportMissingAddress(service);
 }
 
@@ -153,7 +154,7 @@ function planWithPorts(
   found: Findings,
   { cluster, portCidrs: cidrs = [], routeCidrs }: ComposeApplicationProps,
 ): ServiceWithPorts[] {
-  const { routers, exposure } = Launcher.of(cluster);
+  const { routers, exposure } = TaskRegistry.of(cluster);
   const context = { cidrs, isOnAws: cluster instanceof MesosCluster, routers, guest: guestOn(cluster) };
   const planned = withinNetworks(
     planServices(read, settings, found),
@@ -174,10 +175,10 @@ function fromCluster({
   protection,
   volume,
 }: ComposeApplicationProps): Pick<PlanOptions, "keyFiles" | "isProtected" | "volume"> {
-  const [{ ssh }, volumes] = [Launcher.of(cluster), Volumes.of(cluster)];
+  const [{ ssh }, volumes] = [TaskRegistry.of(cluster), Volumes.of(cluster)];
   return {
     keyFiles: [ssh.privateKeyFile, ...otherKeyFiles(ssh)],
-    isProtected: (protection ?? cluster._launcher.protection) === Protection.ENFORCE,
+    isProtected: (protection ?? cluster._registry.protection) === Protection.ENFORCE,
     volume: volume ?? (volumes === undefined ? "none" : volumes.isImported ? "imported" : "cluster"),
   };
 }

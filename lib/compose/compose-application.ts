@@ -1,7 +1,7 @@
 import { Annotations } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import { Launcher } from "../deployment/launcher";
+import { TaskRegistry } from "../deployment/task-registry";
 import { MesosJob } from "../workloads/jobs/mesos-job";
 import { MesosTask } from "../workloads/mesos-task";
 import type { IVolume } from "../task/volumes/volume";
@@ -11,13 +11,13 @@ import { type ApplicationPlan, applicationPlan } from "./application-plan";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { type Declaration, declareApplication } from "./declaration";
 import { DataRecord } from "../workloads/image-volumes/data-record";
-import { keepVariables } from "./live-rules/kept-variables";
+import { preserveVariables } from "./live-rules/preserved-variables";
 import { serviceData } from "./live-rules/service-data";
 import { unusedKeys } from "./planning/data-folders";
 import { findingLines, type Level, printable } from "./reading/findings";
 import { OutlineComment } from "./service-outline";
 import { byProminence, firstUrl } from "../deployment/urls";
-import { keepApplicationName, keepPath } from "../private/rename-guard";
+import { preserveApplicationName, preservePath } from "../private/rename-guard";
 
 /**
  * The services of a Compose file, as tasks and jobs on a cluster. Each synth reads the file, which stays their source.
@@ -31,7 +31,7 @@ export class ComposeApplication extends Construct {
   /** The volume with its data, for a `VolumeBackup`; none if it keeps no data. */
   public readonly volume?: IVolume;
   private readonly services: Declaration["services"];
-  private readonly launcher: Launcher;
+  private readonly registry: TaskRegistry;
 
   /** @throws ValidationError with all that is refused in the files, each with its line, its reason and what to write instead */
   constructor(scope: Construct, id: string, props: ComposeApplicationProps) {
@@ -42,14 +42,14 @@ export class ComposeApplication extends Construct {
     hideValues(this, plan);
     report(this, plan);
     warnOfUnusedKeys(this, props, plan);
-    keepLiveData(this, props, plan, volume);
-    keepIdentity(this, props, plan);
+    preserveLiveData(this, props, plan, volume);
+    preserveIdentity(this, props, plan);
     new OutlineComment(this, plan.outline);
     plan.catalog.save();
     this.applicationName = plan.applicationName;
     this.volume = volume;
     this.services = services;
-    this.launcher = Launcher.of(props.cluster);
+    this.registry = TaskRegistry.of(props.cluster);
   }
 
   /**
@@ -60,7 +60,7 @@ export class ComposeApplication extends Construct {
    */
   public get url(): string {
     const sites = [...this.services.values()].flatMap((one) => (one instanceof MesosTask ? one._sites : []));
-    return firstUrl(this, byProminence(sites), () => this.launcher.entrance());
+    return firstUrl(this, byProminence(sites), () => this.registry.entrance());
   }
 
   /**
@@ -81,13 +81,13 @@ export class ComposeApplication extends Construct {
     return this.find(service, MesosJob, "job");
   }
 
-  private find<Kind>(service: string, kind: new (...args: never[]) => Kind, word: string): Kind {
+  private find<Kind>(service: string, kind: new (...args: never[]) => Kind, noun: string): Kind {
     const found = this.services.get(service);
     if (found instanceof kind) return found;
     const names = [...this.services].filter(([, one]) => one instanceof kind).map(([name]) => name);
     throw new ValidationError(
       this,
-      `'service' must name a ${word} of the application, got ${JSON.stringify(service)}; there are ${names.join(", ") || "none"}`,
+      `'service' must name a ${noun} of the application, got ${JSON.stringify(service)}; there are ${names.join(", ") || "none"}`,
     );
   }
 }
@@ -99,16 +99,16 @@ function warnOfUnusedKeys(scope: Construct, props: ComposeApplicationProps, plan
     );
 }
 
-function keepLiveData(
+function preserveLiveData(
   scope: Construct,
   { cluster, abandonedData: abandoned }: ComposeApplicationProps,
   plan: ApplicationPlan,
   volume: IVolume | undefined,
 ): void {
-  const launcher = Launcher.of(cluster);
-  keepVariables(launcher, scope, plan);
+  const registry = TaskRegistry.of(cluster);
+  preserveVariables(registry, scope, plan);
   for (const planned of plan.services)
-    DataRecord.of(launcher).services.set(planned.service.taskName, {
+    DataRecord.of(registry).services.set(planned.service.taskName, {
       ...serviceData(planned, volume, plan.variables),
       application: plan.applicationName,
       abandoned,
@@ -116,19 +116,23 @@ function keepLiveData(
 }
 
 /** At another path, its services keep running. But its jobs would run again, and a new record of its variables could not miss one. */
-function keepIdentity(scope: Construct, props: ComposeApplicationProps, plan: ApplicationPlan): void {
+function preserveIdentity(scope: Construct, props: ComposeApplicationProps, plan: ApplicationPlan): void {
   const { applicationName: name, services, variables } = plan;
   const members = services
     .map(({ service }) => service.name)
     .sort()
     .join(" ");
   const isNamedById = props.applicationName === undefined;
-  if (isNamedById) keepApplicationName(scope, [`services ${members}`], name);
+  if (isNamedById) preserveApplicationName(scope, [`services ${members}`], name);
   const lacksValue = [...variables.values()].some(
     ({ state, isOptional }) => state === "missing" && !isOptional,
   );
   const needsPath = lacksValue || services.some(({ isJob }) => isJob);
-  keepPath(scope, [`application ${name}`, ...(isNamedById ? [`application of ${members}`] : [])], needsPath);
+  preservePath(
+    scope,
+    [`application ${name}`, ...(isNamedById ? [`application of ${members}`] : [])],
+    needsPath,
+  );
 }
 
 /** The warnings of tasks quote their properties, and the manifest keeps them. */

@@ -5,7 +5,7 @@ import type { IMesosCluster } from "../workloads/i-mesos-cluster";
 import { MesosJob } from "../workloads/jobs/mesos-job";
 import type { MesosJobProps } from "../workloads/jobs/mesos-job-props";
 import { ApplicationUpdate } from "../deployment/application-update";
-import { Launcher } from "../deployment/launcher";
+import { TaskRegistry } from "../deployment/task-registry";
 import type { FileService } from "../task/exposure/ways";
 import { MesosTask } from "../workloads/mesos-task";
 import type { Origin } from "../contracts/policy-format";
@@ -66,25 +66,25 @@ export function declareApplication(
   plan: ApplicationPlan,
 ): Declaration {
   const { cluster } = props;
-  const launcher = Launcher.of(cluster);
+  const registry = TaskRegistry.of(cluster);
   validateRouter(scope, cluster, plan);
   const volume = volumeOf(scope, props, plan);
   if (volume !== undefined)
     for (const planned of plan.services)
       attempt(planned.service, () => declareUploads(scope, planned, volume));
-  updateAsWhole(scope, launcher, plan);
+  updateAsWhole(scope, registry, plan);
 
   const secretFiles = new SecretFiles(scope, "Secret files", cluster.clusterName);
   const services = plan.services.flatMap((planned) => {
     const { service, isJob, image } = planned;
     // Others may have data in their containers.
-    if (image?.paths.length === 0 && !image.isUnread) launcher.amendments.allowMoves(service.taskName);
-    launcher.policies.setOrigin(service.taskName, originOf(planned));
-    launcher.exposure.services.set(service.taskName, fileServiceOf(planned, plan, props));
-    if (planned.isOffline) launcher.policies.setOffline(service.taskName);
+    if (image?.paths.length === 0 && !image.isUnread) registry.amendments.allowMoves(service.taskName);
+    registry.policies.setOrigin(service.taskName, originOf(planned));
+    registry.exposure.services.set(service.taskName, fileServiceOf(planned, plan, props));
+    if (planned.isOffline) registry.policies.setOffline(service.taskName);
     const { entrypoint } = service.keys;
     if (entrypoint && service.options.command === undefined)
-      launcher.amendments.setEntrypoint(service.taskName, entrypoint.length);
+      registry.amendments.setEntrypoint(service.taskName, entrypoint.length);
     const common = {
       cluster,
       image: NO_IMAGE,
@@ -130,25 +130,25 @@ function originOf({ service, mounts }: PlannedService): Origin {
   };
 }
 
-function updateAsWhole(scope: Construct, launcher: Launcher, plan: ApplicationPlan): void {
-  const patient = plan.services.flatMap(({ service }) =>
+function updateAsWhole(scope: Construct, registry: TaskRegistry, plan: ApplicationPlan): void {
+  const withOwnTimeout = plan.services.flatMap(({ service }) =>
     service.options.startTimeoutSec === undefined ? [] : service.taskName,
   );
   const all = plan.services.map(({ service }) => service);
   const afterStart = new Map(all.map((one) => [one.taskName, startedBefore(one, all)]));
   new ApplicationUpdate(
     scope,
-    launcher,
+    registry,
     plan.applicationName,
     plan.composeFolder,
-    new Set(patient),
+    new Set(withOwnTimeout),
     afterStart,
   );
 }
 
 function validateRouter(scope: Construct, cluster: IMesosCluster, { services }: ApplicationPlan): void {
   const routed = services.filter(({ routes }) => routes.length > 0).map(({ service }) => service.name);
-  if (routed.length === 0 || !Launcher.of(cluster).lacksRouter) return;
+  if (routed.length === 0 || !TaskRegistry.of(cluster).lacksRouter) return;
   throw new ValidationError(
     scope,
     `'cluster' must have 'router', which takes the place of the proxy for ${routed.join(", ")}, got one without; ` +
@@ -166,9 +166,9 @@ function passesRules(scope: Construct, service: ComposeService, properties: Prop
 }
 
 /** @param checked the property that the action checks, if it is only one */
-function attempt<Result>(service: ComposeService, step: () => Result, checked = ""): Result | undefined {
+function attempt<Result>(service: ComposeService, action: () => Result, checked = ""): Result | undefined {
   try {
-    return step();
+    return action();
   } catch (error) {
     if (!(error instanceof ValidationError)) throw error;
     const [property = ""] = (error.property ?? checked).split(/\W/);

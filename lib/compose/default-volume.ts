@@ -1,7 +1,7 @@
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import { Launcher } from "../deployment/launcher";
+import { TaskRegistry } from "../deployment/task-registry";
 import type { IVolume, VolumeProps } from "../task/volumes/volume";
 import type { VolumeAgent } from "../task/volumes/volume-agent";
 import { VOLUME_GIB, Volumes } from "../task/volumes/volumes";
@@ -15,17 +15,17 @@ import type { ComposeApplicationProps } from "./compose-application-props";
 export function volumeOf(
   scope: Construct,
   { cluster, volume, volumeHost }: ComposeApplicationProps,
-  { applicationName, keepsData }: { readonly applicationName: string; readonly keepsData: boolean },
+  { applicationName, storesData }: { readonly applicationName: string; readonly storesData: boolean },
 ): IVolume | undefined {
   const volumes = Volumes.of(cluster);
   if (volume !== undefined && volumeHost !== undefined)
-    throw refusal(
+    throw volumeRefusal(
       scope,
       "be left out with 'volume', which has its own agent",
       volumeHost,
       `; set ${volumes?.agents.isOnAws === false ? "'host'" : "'agent' or 'master'"} in the options of addVolume instead`,
     );
-  if (volume !== undefined || !keepsData) return volume;
+  if (volume !== undefined || !storesData) return volume;
   const name = `${applicationName}-data`;
   if (volumes === undefined)
     throw new ValidationError(
@@ -37,7 +37,7 @@ export function volumeOf(
   const options = isOnAws
     ? { sizeGiB: VOLUME_GIB, ...machineOf(scope, volumeHost) }
     : { host: hostOf(scope, all, volumeHost) };
-  Launcher.of(cluster).files.requireGate();
+  TaskRegistry.of(cluster).files.requireGate();
   return volumes.add(name, options);
 }
 
@@ -45,7 +45,7 @@ function machineOf(scope: Construct, volumeHost: string | undefined): VolumeProp
   if (volumeHost === undefined) return {};
   const [, role, number] = /^(agent|master)-([1-9]\d{0,3})$/.exec(volumeHost) ?? [];
   if (role !== undefined) return { [role]: Number(number) };
-  throw refusal(
+  throw volumeRefusal(
     scope,
     'be a machine like "agent-1" or "master-2"',
     volumeHost,
@@ -62,10 +62,10 @@ function hostOf(
   if (volumeHost === undefined) return agents.find(({ master }) => master === 1)?.name;
   const names = agents.map(({ name }) => name);
   if (names.includes(volumeHost)) return volumeHost;
-  throw refusal(scope, `be one of the cluster's agents, like "${names.at(-1)}"`, volumeHost);
+  throw volumeRefusal(scope, `be one of the cluster's agents, like "${names.at(-1)}"`, volumeHost);
 }
 
-function refusal(scope: Construct, rule: string, value: string, fix = ""): ValidationError {
+function volumeRefusal(scope: Construct, rule: string, value: string, fix = ""): ValidationError {
   const got = Token.isUnresolved(value) ? "a token" : JSON.stringify(value);
   return new ValidationError(scope, `'volumeHost' must ${rule}, got ${got}${fix}`);
 }

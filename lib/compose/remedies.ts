@@ -39,13 +39,13 @@ function isProxied({ tree, keys }: ComposeService): boolean {
 }
 
 function withinService({ path, topic }: Finding, { name: service, keys, tree }: ComposeService): Remedy[] {
-  const steps = path.slice(2);
+  const segments = path.slice(2);
   if (topic === "mount" || topic === "upload") {
-    const skip: Remedy = { kind: "skipMount", service, part: keys.volumes?.[Number(steps[1])]?.target };
+    const skip: Remedy = { kind: "skipMount", service, part: keys.volumes?.[Number(segments[1])]?.target };
     return topic === "upload" ? [{ ...skip, kind: "upload" }, skip] : [skip];
   }
   if (topic === "routes") return [{ kind: "skipRoutes", service }];
-  const [key = ""] = steps.join(".").split(/\.\d+(?:\.|$)/);
+  const [key = ""] = segments.join(".").split(/\.\d+(?:\.|$)/);
   const isPresent = find(tree, ...key.split(".")) !== undefined;
   return isPresent && !ESSENTIAL.test(key) ? [{ kind: "skipKey", service, part: key }] : [];
 }

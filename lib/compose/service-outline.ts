@@ -1,6 +1,6 @@
 import { TerraformElement } from "cdktf";
 import type { Construct } from "constructs";
-import { Launcher } from "../deployment/launcher";
+import { TaskRegistry } from "../deployment/task-registry";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { type PlannedService, taskNameOf } from "./planning/plan";
 import type { ReadProject } from "./reading/project";
@@ -33,7 +33,7 @@ export function outlineOf(
     name,
     service: taskNameOf(application, name),
     application,
-    cluster: Launcher.of(cluster).clusterName,
+    cluster: TaskRegistry.of(cluster).clusterName,
     ...(others.includes(name) && { isInactive: true }),
     needs: (needs.get(name) ?? [])
       .filter((one) => active.includes(one.name) || (one.isRequired && others.includes(one.name)))

@@ -41,7 +41,7 @@ export interface ContainerSpec {
 
   readonly readOnlyRoot?: true;
   /** In the order in which the agent mounts them, after the volumes. */
-  readonly mounts?: readonly MountStep[];
+  readonly mounts?: readonly ContainerMount[];
   /** The hash of the archive with the task's files. */
   readonly archive?: string;
   readonly imageVolumes?: ImageVolumeRules;
@@ -69,7 +69,7 @@ export interface Ulimit {
 export const UNLIMITED = -1;
 
 /** One mount that the agent makes after the volumes. */
-export type MountStep = FileMount | TmpfsMount | HiddenVolume;
+export type ContainerMount = FileMount | TmpfsMount | HiddenVolume;
 
 /** A file or a folder from the task's archive. */
 export interface FileMount {

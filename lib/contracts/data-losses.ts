@@ -205,7 +205,7 @@ function lossesOf(
     const isOfImage = (was?.kind ?? "image") === "image";
     const isUncertain = isOfImage && !old.imagePaths.includes(path);
     // The user returns to a folder that was given up, so the newer one is hardly wanted.
-    const isReturn = to !== undefined && old.abandoned?.includes(nameOf(to));
+    const isReturn = to !== undefined && old.abandoned?.includes(dataFolderName(to));
     const entry = was && is && !isReturn ? entryFor(was, is, path, before, after) : undefined;
     const { task, application, isTask, isJob } = now;
     const naming = from && is?.usualKey === from.folder ? afterRenaming(from, is, after) : {};
@@ -251,7 +251,8 @@ function movesOf(old: ServiceData, now: ServiceData): MountMove[] {
 
 /** Describes a move, after the name of its folder. */
 export function moveText({ task, was, is, hidden }: MountMove): string {
-  const rest = hidden === undefined ? "" : `. Any files that were at ${is.path} stay in ${nameOf(hidden)}`;
+  const rest =
+    hidden === undefined ? "" : `. Any files that were at ${is.path} stay in ${dataFolderName(hidden)}`;
   return `moves from ${was.path} to ${is.path} in ${task}, and its data stays${rest}`;
 }
 
@@ -354,17 +355,17 @@ function folderAt(mount: DataMount | undefined, path: string): DataFolder | unde
 }
 
 /** Its name in messages, in `abandonedData` and in the command `volumes`. */
-export function nameOf({ volume, folder }: DataFolder): string {
+export function dataFolderName({ volume, folder }: DataFolder): string {
   return folder === "" ? volume : `${volume}/${folder}`;
 }
 
 function isSame(one: DataFolder | undefined, other: DataFolder | undefined): boolean {
-  return one !== undefined && other !== undefined && nameOf(one) === nameOf(other);
+  return one !== undefined && other !== undefined && dataFolderName(one) === dataFolderName(other);
 }
 
 /** Whether `outer` equals or contains `inner`. */
 export function contains(outer: DataFolder, inner: DataFolder): boolean {
-  return `${nameOf(inner)}/`.startsWith(`${nameOf(outer)}/`);
+  return `${dataFolderName(inner)}/`.startsWith(`${dataFolderName(outer)}/`);
 }
 
 /** Whether one of two folders equals or contains the other. */
@@ -389,7 +390,7 @@ export function getsOtherVolume({ isTask, isJob, path, from, to }: DataLoss): bo
 }
 
 function consentFor({ from, formerTask, path }: DataLoss): string {
-  return from === undefined ? `${formerTask}:${path || "/"}` : nameOf(from);
+  return from === undefined ? `${formerTask}:${path || "/"}` : dataFolderName(from);
 }
 
 /** The message that refuses a deploy with these losses. */
@@ -428,12 +429,12 @@ function adviceFor(owner: string, losses: readonly DataLoss[]): string[] {
     .map(({ task, formerTask }) => `${task} is the new name of ${formerTask}`);
   const purpose = renamings.length > 0 ? `If ${list(renamings)}` : "To keep the data";
   // A volume of the program's own may be deleted with its mount.
-  const isKept = ({ from, isTask, isOfImage }: DataLoss) => from !== undefined && (!isTask || isOfImage);
-  const stays = losses.every(isKept) ? ", which stays in the volume" : "";
-  const keep = `${purpose}, add this to ${owner}:\n  dataFolders: { ${list(entries)} }`;
+  const isRetained = ({ from, isTask, isOfImage }: DataLoss) => from !== undefined && (!isTask || isOfImage);
+  const stays = losses.every(isRetained) ? ", which stays in the volume" : "";
+  const advice = `${purpose}, add this to ${owner}:\n  dataFolders: { ${list(entries)} }`;
   return [
     ...new Set(losses.map(lossLine)),
-    ...(entries.length > 0 ? [keep] : []),
+    ...(entries.length > 0 ? [advice] : []),
     `To continue without the data${stays}, add this to ${owner}:`,
     `  abandonedData: [${list(losses.map((loss) => JSON.stringify(consentFor(loss))))}]`,
   ];
@@ -453,7 +454,7 @@ function lossLine(loss: DataLoss): string {
     const advice = isUncertain
       ? "If it has none, you give up nothing by continuing."
       : "To keep the data, undo that change.";
-    return `${line} ${nameOf(is)} moves from ${was.path} to ${is.path}, and its data stays in the volume. ${advice}`;
+    return `${line} ${dataFolderName(is)} moves from ${was.path} to ${is.path}, and its data stays in the volume. ${advice}`;
   }
   if (entry !== undefined && to !== undefined)
     return `${to.folder}/`.startsWith(`${entry[0]}/`)

@@ -42,9 +42,9 @@ export function databaseOf(image: DatabaseImage, service: ServiceData): Database
   const { program, version, paths, isKnown } = found;
   // A container that makes dumps has the same `VOLUME`, with nothing in it.
   const isServer = isKnown && SERVER.test(image.words?.[0] ?? "-");
-  const holdsData = (mount: DataMount | undefined, index: number): mount is DataMount =>
+  const containsData = (mount: DataMount | undefined, index: number): mount is DataMount =>
     mount !== undefined && !mount.isReadOnly && (mount.kind !== "image" || (isServer && index === 0));
-  const mounts = new Set(paths.map((path) => mountAt(service, path)).filter(holdsData));
+  const mounts = new Set(paths.map((path) => mountAt(service, path)).filter(containsData));
   if (mounts.size === 0) return undefined;
   return {
     program,

@@ -174,10 +174,10 @@ export const FILE_PREFIX = "file ";
 export const IMAGE_VOLUMES_PATH = "/.image-volumes";
 
 /** Begins the name of a secret that stands for a word of the command, or of the health check. The task does not get it as a variable. */
-export const WORD_PREFIX = "word ";
+export const ARGUMENT_PREFIX = "word ";
 
 /** The word that an agent replaces with the value of such a secret. */
-export function wordReference(secret: string): string {
+export function argumentReference(secret: string): string {
   return `$(${secret})`;
 }
 

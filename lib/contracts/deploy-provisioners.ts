@@ -3,10 +3,10 @@ import type { ApplicationDeploy, ServiceOptions } from "./deploy-options";
 import type { Owner } from "./owner";
 import type { Sources } from "./release-format";
 import type { TaskElsewhere } from "./resource-metadata";
-import type { DeclaredAccess, StepAccess } from "./provisioner-access";
+import type { DeclaredAccess, ProvisionerAccess } from "./provisioner-access";
 
 /** By the names of the provisioners. */
-export interface DeployStepInputs {
+export interface DeployProvisionerInputs {
   /** Refuses an older commit, and a deploy after which a task would lack its data. It checks what its input has. */
   "check-manifest": Partial<OnMasters & OfRelease & OfRecord> & {
     readonly stack: string;
@@ -34,7 +34,7 @@ export interface DeployStepInputs {
   /** Runs a job to its end. */
   "run-job": OnMasters & OfRelease & Update & { readonly name: string };
   /** Installs the job of a `VolumeBackup` again, as a secret may have been corrected, and fails if it cannot work on its agent. */
-  "check-backup": JobInstallation & { readonly agent: StepAccess };
+  "check-backup": JobInstallation & { readonly agent: ProvisionerAccess };
   /** Completes the update of an application. With `only`, it waits for those services, because the changes of others stay pending. */
   "end-update": OnMasters &
     OfRelease & { readonly application: ApplicationDeploy; readonly only?: readonly string[] };
@@ -57,7 +57,7 @@ export interface DeployStepInputs {
 
 /** Where the launchers are. */
 export interface OnMasters {
-  readonly access: StepAccess;
+  readonly access: ProvisionerAccess;
   /** The launcher's folder. */
   readonly root: string;
 }
@@ -100,7 +100,7 @@ export interface JobInstallation extends TaskInstallation {
 
 /** The inputs of a provisioner that can fail an update. */
 export interface Update {
-  readonly application?: ApplicationStep;
+  readonly application?: ApplicationUpdateInput;
   /** The uploads that the task mounts. A failure undoes them, and the next deploy repeats them. */
   readonly uploads?: MountedUploads;
 }
@@ -115,7 +115,7 @@ export interface MountedUploads {
 }
 
 /** The part of one task in the update of its application. */
-export interface ApplicationStep extends ApplicationDeploy {
+export interface ApplicationUpdateInput extends ApplicationDeploy {
   /** The services after which the task starts. */
   readonly awaited: readonly string[];
   /** Those whose start is enough for it. It may include the task itself. */
@@ -124,7 +124,7 @@ export interface ApplicationStep extends ApplicationDeploy {
 
 /** A volume that has left the program, on its agent. */
 export interface VolumeRemoval {
-  readonly access: StepAccess;
+  readonly access: ProvisionerAccess;
   /** The folder of our scripts on the agent. */
   readonly root: string;
   readonly resource: string;

@@ -29,7 +29,7 @@ export function variantOf(variants: readonly (Variant | null)[]): Variant | unde
   );
 }
 
-/** The script of agents that prints a `TagAnswer` in JSON for each of its arguments, a line each. */
+/** The script of agents that prints a `TagResponse` in JSON for each of its arguments, a line each. */
 export const ASK_REGISTRIES = "/opt/cdktf-mesos/images/bin/ask-registries";
 
 /** The digest that a tag has now, or the reason why it is not known. */
@@ -43,4 +43,4 @@ export type Found =
     };
 
 /** The response for the URL of a manifest. */
-export type TagAnswer = Found & { readonly url: string };
+export type TagResponse = Found & { readonly url: string };

@@ -40,4 +40,4 @@ export function isTemporary(path: string): boolean {
 }
 
 /** The file in a task's sandbox that says why its settings do not fit its image, with the fix. Another try would fail too. */
-export const MISFIT_FILE = "image-misfit";
+export const CONFIGURATION_ERROR_FILE = "image-misfit";

@@ -55,7 +55,7 @@ export interface StoredAccess {
 }
 
 /** The logins of a provisioner during a deploy, or at a destroy. */
-export type StepAccess = DeclaredAccess | StoredAccess;
+export type ProvisionerAccess = DeclaredAccess | StoredAccess;
 
 /** Reads a list in a state. It has ADDRESS/RECORD or ADDRESS/RECORD/NAME/USER/PORT/KEY for each machine, with blanks in between. */
 export function storedMachines(list: string): MachineAccess[] {

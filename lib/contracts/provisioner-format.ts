@@ -1,20 +1,20 @@
 /** How the input of a provisioner travels in the environment of its `local-exec`. */
 import type { MachineAccess } from "./provisioner-access";
-import type { StepInputs, StepName } from "./provisioner-inputs";
+import type { ProvisionerInputs, ProvisionerName } from "./provisioner-inputs";
 
 /** The name and the input of a provisioner. */
-export type Step = {
-  [Name in StepName]: { readonly name: Name; readonly input: StepInputs[Name] };
-}[StepName];
+export type ProvisionerCall = {
+  [Name in ProvisionerName]: { readonly name: Name; readonly input: ProvisionerInputs[Name] };
+}[ProvisionerName];
 
 /** Prefix of all variables of a provisioner. They may have secrets. */
-export const STEP_VARIABLE = "CDKTF_MESOS_STEP";
+export const PROVISIONER_VARIABLE = "CDKTF_MESOS_STEP";
 
 /** Linux allows 128 KiB in a variable, so a longer JSON text continues in further ones. */
 const PART = /[^]{1,30000}/gu;
 
 const partVariable = (index: number): string =>
-  index === 0 ? STEP_VARIABLE : `${STEP_VARIABLE}_PART_${index}`;
+  index === 0 ? PROVISIONER_VARIABLE : `${PROVISIONER_VARIABLE}_PART_${index}`;
 
 /** Takes the place of a value that only Terraform knows, and that is no text. It holds a template for that value in JSON. */
 export interface JsonTemplate {
@@ -24,11 +24,14 @@ export interface JsonTemplate {
 /**
  * A provisioner's environment: one variable with JSON, and one for each text that Terraform evaluates, as its result may need escapes.
  */
-export function stepEnvironment(step: { name: StepName; input: unknown }): Record<string, string> {
+export function provisionerEnvironment(call: {
+  name: ProvisionerName;
+  input: unknown;
+}): Record<string, string> {
   const templates = new Map<string, string>();
-  const json = JSON.stringify(step, (_, value: unknown) => {
+  const json = JSON.stringify(call, (_, value: unknown) => {
     if (typeof value !== "string" || !/[$%]\{/.test(value)) return value;
-    if (!templates.has(value)) templates.set(value, `${STEP_VARIABLE}_${templates.size}`);
+    if (!templates.has(value)) templates.set(value, `${PROVISIONER_VARIABLE}_${templates.size}`);
     return { $text: templates.get(value) };
   });
   const parts = (json.match(PART) ?? []).map((part, index) => [part, partVariable(index)] as const);
@@ -40,10 +43,10 @@ export function stepEnvironment(step: { name: StepName; input: unknown }): Recor
  *
  * @param source `template` for a provisioner in `cdk.tf.json`: its texts are not evaluated, and it may have a `JsonTemplate`
  */
-export function stepIn(
+export function provisionerIn(
   environment: Readonly<Record<string, unknown>>,
   source: "process" | "template",
-): Step | undefined {
+): ProvisionerCall | undefined {
   let json = "";
   for (let index = 0; typeof environment[partVariable(index)] === "string"; index++)
     json += environment[partVariable(index)] as string;
@@ -51,10 +54,10 @@ export function stepIn(
   return JSON.parse(json, (_, value: { $text?: string; $json?: string } | null) => {
     if (value?.$text !== undefined) return environment[value.$text];
     return value?.$json !== undefined && source === "process" ? (JSON.parse(value.$json) as unknown) : value;
-  }) as Step;
+  }) as ProvisionerCall;
 }
 
 /** The machines that the program names for a provisioner. */
-export function machinesIn({ input }: Step): readonly MachineAccess[] {
+export function machinesIn({ input }: ProvisionerCall): readonly MachineAccess[] {
   return "access" in input && input.access && "machines" in input.access ? input.access.machines : [];
 }

@@ -1,8 +1,8 @@
 /** The provisioners that run on the user's computer, with their inputs. `client/cluster/provisioners` has their code. */
 import type { ArtifactRoutes } from "./artifact-route";
-import type { DeployStepInputs, MountedUploads } from "./deploy-provisioners";
+import type { DeployProvisionerInputs, MountedUploads } from "./deploy-provisioners";
 import type { EcrRepository, ImageBuild } from "./image-build";
-import type { DeclaredAccess, StepAccess } from "./provisioner-access";
+import type { DeclaredAccess, ProvisionerAccess } from "./provisioner-access";
 
 /** A hash of a cluster's passwords. */
 export interface Passwords {
@@ -17,13 +17,13 @@ interface OnMasters {
 }
 
 interface OnMachine {
-  readonly access: StepAccess;
+  readonly access: ProvisionerAccess;
   /** Directory of our files there. */
   readonly root: string;
 }
 
 /** The inputs of the provisioners, by their names. */
-export interface StepInputs extends DeployStepInputs {
+export interface ProvisionerInputs extends DeployProvisionerInputs {
   /** `others` are the keys that only some hosts or the bastion have. */
   "check-private-key": { readonly file: string; readonly others?: readonly string[] };
   /** Only the first deploy of a cluster creates the resource with this provisioner. Commands know that deploy by it. */
@@ -102,4 +102,4 @@ export interface StepInputs extends DeployStepInputs {
 }
 
 /** The name of a provisioner. */
-export type StepName = keyof StepInputs;
+export type ProvisionerName = keyof ProvisionerInputs;

@@ -17,7 +17,7 @@ export interface Request {
 }
 
 /** The last response to a request. */
-export interface Answer {
+export interface RegistryResponse {
   readonly status: number;
   /** Its headers `WWW-Authenticate`. */
   readonly challenge: string;
@@ -35,7 +35,7 @@ export interface Answer {
 }
 
 /** Code that yields requests, and gets their answers. */
-export type Dialogue<Result> = Generator<Request, Result, Answer>;
+export type Dialogue<Result> = Generator<Request, Result, RegistryResponse>;
 
 /** The logins of a client, and when it uses them. */
 export interface Logins {
@@ -79,49 +79,50 @@ export class RegistryClient {
   ) {}
 
   /** Gets a file, and logs in where that is needed. */
-  public *get(request: Request): Dialogue<Answer> {
-    let answer = yield* this.ask(request);
-    if (answer.status === 401 && !movedTo(request, answer)) answer = yield* this.logIn(request, answer);
-    const url = movedTo(request, answer);
-    if (answer.status !== 401 || url === undefined) return answer;
-    if (!dropsHttps(request.url, url)) return yield* this.logIn({ ...request, url }, answer);
-    return { ...answer, problem: "the registry redirects to one that wants a login without HTTPS" };
+  public *get(request: Request): Dialogue<RegistryResponse> {
+    let response = yield* this.send(request);
+    if (response.status === 401 && !movedTo(request, response))
+      response = yield* this.logIn(request, response);
+    const url = movedTo(request, response);
+    if (response.status !== 401 || url === undefined) return response;
+    if (!dropsHttps(request.url, url)) return yield* this.logIn({ ...request, url }, response);
+    return { ...response, problem: "the registry redirects to one that wants a login without HTTPS" };
   }
 
   /** Repeats a refused request with the login for its host, or with a token. */
-  private *logIn(request: Request, refusal: Answer): Dialogue<Answer> {
+  private *logIn(request: Request, refusal: RegistryResponse): Dialogue<RegistryResponse> {
     const { url } = request;
     const { find, arePersonal } = this.logins;
     const tokens = this.tokenUrl(url, refusal.challenge);
-    let answer = refusal;
+    let response = refusal;
     if (arePersonal) {
-      if (tokens !== undefined) answer = yield* this.askWithToken(request, { url: tokens, headers: [] });
+      if (tokens !== undefined) response = yield* this.sendWithToken(request, { url: tokens, headers: [] });
       const isPrivate = [url, tokens ?? url].every((one) => PRIVATE.test(one));
-      if (!REFUSED.includes(answer.status) || !isPrivate || movedTo(request, answer)) return answer;
+      if (!REFUSED.includes(response.status) || !isPrivate || movedTo(request, response)) return response;
     }
     const login = find(hostOf(url));
-    if (!login && (arePersonal || tokens === undefined)) return answer;
+    if (!login && (arePersonal || tokens === undefined)) return response;
     const basic = `Authorization: Basic ${login}`;
     if (tokens !== undefined)
-      return yield* this.askWithToken(request, { url: tokens, headers: login ? [basic] : [] });
+      return yield* this.sendWithToken(request, { url: tokens, headers: login ? [basic] : [] });
     this.authorizations.set(originOf(url), basic);
     this.hasLoggedIn = true;
-    return yield* this.ask(request);
+    return yield* this.send(request);
   }
 
-  private *ask(request: Request): Dialogue<Answer> {
+  private *send(request: Request): Dialogue<RegistryResponse> {
     this.location = request.url;
     const authorization = this.authorizations.get(originOf(request.url));
     return yield { ...request, headers: request.headers.concat(authorization ?? []) };
   }
 
-  private *askWithToken(request: Request, forToken: Request): Dialogue<Answer> {
-    const answer = yield forToken;
+  private *sendWithToken(request: Request, forToken: Request): Dialogue<RegistryResponse> {
+    const response = yield forToken;
     // The server of tokens refuses on behalf of its registry.
-    if (answer.status !== 200) return { ...answer, url: request.url };
-    this.authorizations.set(originOf(request.url), `Authorization: Bearer ${tokenIn(answer.body)}`);
+    if (response.status !== 200) return { ...response, url: request.url };
+    this.authorizations.set(originOf(request.url), `Authorization: Bearer ${tokenIn(response.body)}`);
     this.hasLoggedIn = forToken.headers.length > 0;
-    return yield* this.ask(request);
+    return yield* this.send(request);
   }
 
   private tokenUrl(url: string, challenge: string): string | undefined {
@@ -135,7 +136,7 @@ export class RegistryClient {
   }
 }
 
-function movedTo(request: Request, { url = request.url }: Answer): string | undefined {
+function movedTo(request: Request, { url = request.url }: RegistryResponse): string | undefined {
   return originOf(url) === originOf(request.url) ? undefined : url;
 }
 

@@ -76,7 +76,7 @@ export interface ReleasedTask extends Origin {
 }
 
 /** The services and jobs that a complete deploy has found up to date. They now stand for its commit. */
-export interface KeptTasks extends Origin {
+export interface UnchangedTasks extends Origin {
   readonly time: number;
   readonly names: readonly string[];
 }
@@ -89,7 +89,7 @@ export interface Release extends Omit<Signature, "ancestries"> {
   readonly action: string;
   readonly detail?: string;
   readonly tasks: readonly ReleasedTask[];
-  readonly kept?: readonly KeptTasks[];
+  readonly kept?: readonly UnchangedTasks[];
 }
 
 /** The version that a service or a job has at some time, with the release that has brought it. */

@@ -21,7 +21,7 @@ export const [MOST_RULES, MOST_ALLOWED] = [1000, 100];
  * A block stays on record for this long after its time, so that a master that was off cannot bring an earlier one back. A maintenance then
  * stays as an ended one, because the earlier one may have had no end.
  */
-const KEPT_SEC = 86_400;
+const RETAINED_SEC = 86_400;
 
 /** Times are in seconds since 1970. */
 export interface TrafficRule {
@@ -52,7 +52,7 @@ export function keyOf({ kind, target, environment = "" }: Omit<TrafficRule, "tim
 }
 
 /** Whether a rule is in force at a time. */
-export function holds({ isEnded, until = Infinity }: TrafficRule, now: number): boolean {
+export function isInForce({ isEnded, until = Infinity }: TrafficRule, now: number): boolean {
   return !isEnded && now < until;
 }
 
@@ -68,7 +68,7 @@ export function mergedRules(all: readonly TrafficRule[], now: number): TrafficRu
     latest.set(keyOf(rule), before?.time === rule.time ? extended(rule, before) : rule);
   }
   return [...latest.values()].flatMap((rule) => {
-    if (now < (rule.until ?? Infinity) + KEPT_SEC) return rule;
+    if (now < (rule.until ?? Infinity) + RETAINED_SEC) return rule;
     return rule.kind === "maintenance" ? { ...rule, isEnded: true as const } : [];
   });
 }

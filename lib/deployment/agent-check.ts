@@ -2,12 +2,12 @@ import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import type { ITerraformDependable, TerraformResource } from "cdktf";
 import type { Construct } from "constructs";
 import { FORMAT_RESOURCE } from "../contracts/format";
-import { localStep } from "../ssh/provisioner";
+import { localProvisioner } from "../ssh/provisioner";
 import { type LauncherAccess, onMasters } from "./launcher-access";
 import { waitFor } from "./preparations";
 
 /** The part of a `TaskRegistry` that the check needs. */
-interface CheckingLauncher extends Construct, LauncherAccess {
+interface CheckingRegistry extends Construct, LauncherAccess {
   readonly isPlainMesos: boolean;
   /** The resources that exist once the agents have joined and the masters have the launcher. */
   readonly files: { upload(): ITerraformDependable[] };
@@ -20,16 +20,16 @@ interface CheckingLauncher extends Construct, LauncherAccess {
 export class AgentCheck {
   private check?: NullResource;
 
-  constructor(private readonly launcher: CheckingLauncher) {}
+  constructor(private readonly registry: CheckingRegistry) {}
 
   /** Makes a resource wait until the check has passed. */
-  public hold(resource: TerraformResource): void {
-    const { launcher } = this;
-    if (launcher.isPlainMesos) return;
-    this.check ??= new NullResource(launcher, "AgentCheck", {
+  public addDependent(resource: TerraformResource): void {
+    const { registry } = this;
+    if (registry.isPlainMesos) return;
+    this.check ??= new NullResource(registry, "AgentCheck", {
       triggers: { needs: FORMAT_RESOURCE },
-      dependsOn: launcher.files.upload(),
-      provisioners: [localStep(launcher, "check-agents", onMasters(launcher))],
+      dependsOn: registry.files.upload(),
+      provisioners: [localProvisioner(registry, "check-agents", onMasters(registry))],
     });
     waitFor(resource, this.check);
   }

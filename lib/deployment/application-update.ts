@@ -4,10 +4,10 @@ import { Construct } from "constructs";
 import { DEPLOY_ID } from "../contracts/deploy-id";
 import { SPEC_TRIGGER } from "../contracts/spec-record";
 import { sha256 } from "../contracts/hash";
-import type { ApplicationStep } from "../contracts/deploy-provisioners";
+import type { ApplicationUpdateInput } from "../contracts/deploy-provisioners";
 import type { ApplicationDeploy } from "../contracts/deploy-options";
 import { withMetadata } from "../private/with-metadata";
-import { localStep } from "../ssh/provisioner";
+import { localProvisioner } from "../ssh/provisioner";
 import { awaitedBy } from "../task/properties/task-link";
 import type { TaskSettings } from "../task/properties/task-rules";
 import { type LauncherAccess, onMasters } from "./launcher-access";
@@ -29,12 +29,12 @@ export class ApplicationUpdate extends Construct {
   }
 
   private readonly services = new Map<string, NullResource>();
-  private readonly steps: NullResource[] = [];
+  private readonly resources: NullResource[] = [];
   private readonly deploy: ApplicationDeploy;
 
   /**
    * @param folder that of its Compose file
-   * @param patient the services whose `startTimeoutSec` the user has set
+   * @param withOwnTimeout the services whose `startTimeoutSec` the user has set
    * @param afterStart for each service and job, the services whose start is enough for it
    */
   constructor(
@@ -46,7 +46,7 @@ export class ApplicationUpdate extends Construct {
     },
     name: string,
     public readonly folder: string,
-    private readonly patient: ReadonlySet<string>,
+    private readonly withOwnTimeout: ReadonlySet<string>,
     private readonly afterStart: ReadonlyMap<string, readonly string[]>,
   ) {
     super(scope, ID);
@@ -57,11 +57,11 @@ export class ApplicationUpdate extends Construct {
 
   /** Whether a version of a service that keeps crashing fails early, even while the old one serves. */
   public givesUp(taskName: string): boolean {
-    return !this.patient.has(taskName);
+    return !this.withOwnTimeout.has(taskName);
   }
 
   /** The part of a service or a job in the update. Call it at synth, when all tasks are known. */
-  public stepOf(spec: TaskSettings): ApplicationStep {
+  public inputFor(spec: TaskSettings): ApplicationUpdateInput {
     const own = this.defersHealth(spec) ? [spec.taskName] : [];
     return {
       ...this.deploy,
@@ -73,23 +73,25 @@ export class ApplicationUpdate extends Construct {
   /** Registers the resource that starts a service. */
   public addService(taskName: string, resource: NullResource): void {
     this.services.set(taskName, resource);
-    this.addStep(resource);
+    this.addResource(resource);
   }
 
   /** Registers a resource that may fail the update, such as the run of a job. */
-  public addStep(resource: NullResource): void {
-    if (this.steps.push(resource) > 1) return;
+  public addResource(resource: NullResource): void {
+    if (this.resources.push(resource) > 1) return;
     const last = new NullResource(this, "Resource", {
-      triggers: { updated: Lazy.stringValue({ produce: () => this.steps.map(({ id }) => id).join(" ") }) },
+      triggers: {
+        updated: Lazy.stringValue({ produce: () => this.resources.map(({ id }) => id).join(" ") }),
+      },
       provisioners: [
-        localStep(this, "end-update", {
+        localProvisioner(this, "end-update", {
           ...onMasters(this.launcher),
           ...this.launcher.release.inputFor([...this.services.keys()][0]),
           application: this.deploy,
         }),
       ],
     });
-    this.launcher.policies.keepLinksUntil(withMetadata(last, () => ({ endsUpdate: true })));
+    this.launcher.policies.retainLinksUntil(withMetadata(last, () => ({ endsUpdate: true })));
   }
 
   /** Whether its resource may end once it has started. Only this application's provisioners can wait for its health themselves. */

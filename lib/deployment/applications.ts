@@ -3,7 +3,7 @@ import { type ITerraformDependable, Lazy } from "cdktf";
 import { Construct } from "constructs";
 import { sha256 } from "../contracts/hash";
 import { withMetadata } from "../private/with-metadata";
-import { localStep } from "../ssh/provisioner";
+import { localProvisioner } from "../ssh/provisioner";
 import { type LauncherAccess, launcherTriggers, onMasters } from "./launcher-access";
 import { aliasesOf } from "../task/definition/render-spec";
 import type { TaskSettings } from "../task/properties/task-rules";
@@ -26,7 +26,9 @@ export class Applications extends Construct {
         ...launcherTriggers(launcher),
       },
       dependsOn: uploads,
-      provisioners: [localStep(this, "declare-aliases", () => ({ ...masters, aliases: this.sorted() }))],
+      provisioners: [
+        localProvisioner(this, "declare-aliases", () => ({ ...masters, aliases: this.sorted() })),
+      ],
     });
     withMetadata(this.resource, () => ({ declaresAliases: true }));
     this.node.addValidation({ validate: () => this.hiddenAliases() });

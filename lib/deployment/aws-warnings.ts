@@ -8,31 +8,31 @@ import { type StoredSecret } from "../task/properties/stored-secret";
 import { warnAtSynth } from "../private/synth-output";
 
 /** The members of a `TaskRegistry` that the warnings need. */
-interface Launcher extends IConstruct {
+interface WarnedRegistry extends IConstruct {
   readonly masterRoleArn?: string;
-  readonly inOtherStacks: readonly Launcher[];
+  readonly inOtherStacks: readonly WarnedRegistry[];
 }
 
 /** Warns of databases that a task cannot reach on AWS, and of secrets that the masters cannot read, once the program is complete. */
-export function warnOfAwsMistakes(scope: IConstruct, launcher: Launcher, spec: TaskSettings): void {
-  warnAtSynth(scope, () => warningsFor(launcher, spec));
+export function warnOfAwsMistakes(scope: IConstruct, registry: WarnedRegistry, spec: TaskSettings): void {
+  warnAtSynth(scope, () => warningsFor(registry, spec));
 }
 
-function warningsFor(launcher: Launcher, spec: TaskSettings): (string | undefined)[] {
+function warningsFor(registry: WarnedRegistry, spec: TaskSettings): (string | undefined)[] {
   const databases = databasesOf(spec);
   const secrets = Object.values(spec.secrets ?? {}).flatMap(({ _stored }) => _stored ?? []);
   if (databases.length + secrets.length === 0) return [];
-  const cluster = awsClusterOf(launcher) ?? launcher.inOtherStacks.map(awsClusterOf).find(Boolean);
+  const cluster = awsClusterOf(registry) ?? registry.inOtherStacks.map(awsClusterOf).find(Boolean);
   return [
     // Only the policy that we write for that role needs a certain attribute.
-    ...(launcher.masterRoleArn === undefined ? [] : secrets.map(wrongAttribute)),
+    ...(registry.masterRoleArn === undefined ? [] : secrets.map(wrongAttribute)),
     ...secrets.map((secret) => cluster && otherRegion(cluster, secret)),
     ...databases.map((database) => cluster && closedDatabase(cluster, database)),
   ];
 }
 
 /** The region and the rules of any other kind of cluster are unknown. */
-function awsClusterOf({ node: { scope } }: Launcher): AwsCluster | undefined {
+function awsClusterOf({ node: { scope } }: WarnedRegistry): AwsCluster | undefined {
   return scope !== undefined && "agentSecurityGroupId" in scope ? (scope as AwsCluster) : undefined;
 }
 

@@ -8,7 +8,7 @@ import { validateKind } from "../private/property-kinds";
 import { invalid, known, validateForm, validateWholeNumber } from "../private/value-checks";
 import type { IMesosCluster } from "../workloads/i-mesos-cluster";
 import { portOfDatabase } from "./closed-databases";
-import { Launcher } from "./launcher";
+import { TaskRegistry } from "./task-registry";
 import { waitFor } from "./preparations";
 
 /** The members that are read here, of security groups, databases and caches. */
@@ -34,13 +34,13 @@ export function allowTo(
   target: ITerraformDependable | string,
   givenPort?: number,
 ): void {
-  const launcher = Launcher.of(cluster);
+  const registry = TaskRegistry.of(cluster);
   const installed = scope.node.defaultChild as TerraformResource;
-  const { outbound } = launcher;
+  const { outbound } = registry;
   if (outbound === undefined) {
     const fix =
       "hosts of your own need no such rule. For a cluster on AWS, import it with MesosCluster.fromCluster or fromProject, or give it 'outbound'";
-    throw invalid(scope, "cluster", "have a known security group for allowTo", launcher.clusterName, fix);
+    throw invalid(scope, "cluster", "have a known security group for allowTo", registry.clusterName, fix);
   }
   const securityGroupId = groupOf(scope, target);
   const port = givenPort ?? (typeof target === "string" ? undefined : portOf(target as unknown as Target));
@@ -50,9 +50,9 @@ export function allowTo(
 
   const rules = outbound().allowGroup(scope, port, securityGroupId);
   // The task stops before its rules close. All tasks wait for that resource, so it cannot wait for a group that depends on one of them.
-  for (const resource of [installed, launcher.teardown.services])
+  for (const resource of [installed, registry.teardown.services])
     for (const rule of rules) waitFor(resource, rule);
-  dropCircularWaits(launcher.teardown.services, () => rules);
+  dropCircularWaits(registry.teardown.services, () => rules);
 }
 
 function groupOf(scope: Construct, target: unknown): string {

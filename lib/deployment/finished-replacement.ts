@@ -1,7 +1,7 @@
 import type { TerraformResource } from "cdktf";
 import { SAVED_RECORDS_MS, savedRecordsFile } from "../contracts/saved-records";
 import { REPLACING } from "../contracts/terraform-names";
-import { addCheck } from "../private/kept-value";
+import { addCheck } from "../private/preserved-value";
 import { OPTIONAL_TEXT, stackVariable } from "../private/shared-children";
 import { terraformValue } from "../private/terraform-literal";
 

@@ -16,7 +16,7 @@ import type { ImageFolder } from "../task/images/task-image";
 import { plainMesosRefusal } from "../task/properties/plain-mesos";
 import { type LauncherAccess, launcherTriggers, onMasters } from "./launcher-access";
 import { otherKeyFiles } from "../ssh/host-logins";
-import { localStep } from "../ssh/provisioner";
+import { localProvisioner } from "../ssh/provisioner";
 import { Preparations } from "./preparations";
 
 /** An image, and the resource that builds it and uploads it to the cluster. */
@@ -33,7 +33,7 @@ export interface DeployedImage {
 }
 
 /** The part of a `TaskRegistry` that images need. */
-interface ImageLauncher extends Construct, LauncherAccess {
+interface RegistryForImages extends Construct, LauncherAccess {
   readonly clusterName: string;
   readonly isPlainMesos: boolean;
   agentRoleArns(): readonly string[];
@@ -47,10 +47,10 @@ export class FolderImages extends Construct {
   private readonly byName = new Map<string, DeployedImage>();
 
   constructor(
-    private readonly launcher: ImageLauncher,
+    private readonly taskRegistry: RegistryForImages,
     id: string,
   ) {
-    super(launcher, id);
+    super(taskRegistry, id);
   }
 
   /**
@@ -61,7 +61,7 @@ export class FolderImages extends Construct {
    */
   public add(task: Construct, source: ImageFolder): string {
     const plan = this.plans.get(source) ?? this.plan(task, source);
-    if (plan.store === ImageStore.ECR && this.launcher.agentRoleArns().length === 0) {
+    if (plan.store === ImageStore.ECR && this.taskRegistry.agentRoleArns().length === 0) {
       throw new PropertyError(
         task,
         "image.store",
@@ -69,7 +69,7 @@ export class FolderImages extends Construct {
           "give 'agentRoleArns' to MesosCluster.fromAttributes",
       );
     }
-    if (plan.store === ImageStore.MASTERS && this.launcher.isPlainMesos)
+    if (plan.store === ImageStore.MASTERS && this.taskRegistry.isPlainMesos)
       throw plainMesosRefusal(task, "image", "push the image to a registry, and name it");
     const known = this.byName.get(plan.name) ?? this.deploy(task, plan);
     if (known.plan.tag !== plan.tag || known.plan.store !== plan.store) {
@@ -114,9 +114,9 @@ export class FolderImages extends Construct {
     const services = this.find(image)?.services;
     if (kind === "services") return services?.add(resource);
     if (services === undefined) return;
-    services.hold(resource);
+    services.addDependent(resource);
     // A service may wait for the job, but only through some task's `dependsOn`. The search for that is slow.
-    const { tasks } = this.launcher;
+    const { tasks } = this.taskRegistry;
     dropCircularWaits(resource, () => (tasks.hasDependsOn ? services.all : []));
   }
 
@@ -126,11 +126,11 @@ export class FolderImages extends Construct {
   }
 
   private plan(task: Construct, source: ImageFolder): ImagePlan {
-    const { ssh } = this.launcher;
+    const { ssh } = this.taskRegistry;
     for (const file of [ssh.privateKeyFile, ...otherKeyFiles(ssh)])
       if (!Token.isUnresolved(file)) SecretSources.of(task).addShared(folderPath(file), "private");
     const plan = imagePlan(task, source);
-    return { ...plan, name: nameOn(this.launcher.node.scope as Construct, plan.name) };
+    return { ...plan, name: nameOn(this.taskRegistry.node.scope as Construct, plan.name) };
   }
 
   private find(image: string): DeployedImage | undefined {
@@ -139,20 +139,25 @@ export class FolderImages extends Construct {
 
   /** A new master and a repair replace the resource too. It builds only if the store lacks the image. */
   private deploy(task: Construct, plan: ImagePlan): DeployedImage {
-    const { launcher } = this;
+    const { taskRegistry } = this;
     const scope = new Construct(this, plan.name);
     const { name, tag, productionTag } = plan;
     const build = { name, tag, productionTag, files: new BuildFiles(scope, "Files", plan).path };
     const ecr =
       plan.store === ImageStore.MASTERS
         ? undefined
-        : new ImageRepository(scope, "Repository", launcher.clusterName, plan.name).stepInput;
+        : new ImageRepository(scope, "Repository", taskRegistry.clusterName, plan.name).provisionerInput;
     const image = `${ecr?.url ?? `${FOLDER_REGISTRY}/${plan.name}`}:${plan.tag}`;
     const resource = new NullResource(scope, "Resource", {
-      triggers: { image, ...launcherTriggers(launcher) },
-      dependsOn: launcher.files.upload(),
+      triggers: { image, ...launcherTriggers(taskRegistry) },
+      dependsOn: taskRegistry.files.upload(),
       provisioners: [
-        localStep(scope, "deploy-image", { ...onMasters(launcher), task: task.node.path, build, ecr }),
+        localProvisioner(scope, "deploy-image", {
+          ...onMasters(taskRegistry),
+          task: task.node.path,
+          build,
+          ecr,
+        }),
       ],
     });
     const tasks: string[] = [];

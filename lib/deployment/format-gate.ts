@@ -5,7 +5,7 @@ import { FORMAT, MIGRATION_VARIABLE, type MigrationPhase } from "../contracts/fo
 import { markNewCluster } from "../private/new-cluster-mark";
 import { TerraformData } from "../private/terraform-data";
 import { withMetadata } from "../private/with-metadata";
-import { addCheck } from "../private/kept-value";
+import { addCheck } from "../private/preserved-value";
 import { stackVariable, OPTIONAL_TEXT } from "../private/shared-children";
 import { ERROR_CODES } from "../contracts/condition-marks";
 import { requireSavedState } from "../private/errored-state";

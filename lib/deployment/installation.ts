@@ -1,10 +1,10 @@
 import { Fn, type LocalExecProvisioner } from "cdktf";
 import type { Construct } from "constructs";
 import type { TaskSpec } from "../contracts/task-spec";
-import type { Launcher } from "./launcher";
+import type { TaskRegistry } from "./task-registry";
 import type { TaskInstallation } from "../contracts/deploy-provisioners";
 import { childOf } from "../private/shared-children";
-import { localStep } from "../ssh/provisioner";
+import { localProvisioner } from "../ssh/provisioner";
 import { FilesAsset } from "../task/definition/files-asset";
 import { definitionText } from "../task/definition/task-definition";
 import type { FilesArchive } from "../task/properties/files-archive";
@@ -14,7 +14,7 @@ import { sentSecrets } from "./terraform-secrets";
 import { PASSIVE_TRIGGERS } from "../contracts/spec-record";
 
 /** The generation always differs, and the fingerprints do on another computer, so only the other triggers may replace a resource. */
-export const KEEP_GENERATION = { ignoreChanges: PASSIVE_TRIGGERS.map((name) => `triggers["${name}"]`) };
+export const PRESERVE_GENERATION = { ignoreChanges: PASSIVE_TRIGGERS.map((name) => `triggers["${name}"]`) };
 
 /** Trigger with the time of the plan. It tells the versions of a job apart. A service gets its generation from the masters. */
 export function generationTrigger(): Record<string, string> {
@@ -38,16 +38,16 @@ export interface Uploads {
  */
 export function installOnLaunchers(
   scope: Construct,
-  launcher: Launcher,
+  registry: TaskRegistry,
   name: string,
   { spec, secrets = {}, archive }: Uploads,
-  step: (input: TaskInstallation) => LocalExecProvisioner,
+  install: (input: TaskInstallation) => LocalExecProvisioner,
 ): LocalExecProvisioner[] {
-  const task = { ...onMasters(launcher), name, owner: launcher.owner };
+  const task = { ...onMasters(registry), name, owner: registry.owner };
   const sent = sentSecrets(scope, secrets);
-  const last = step({
+  const last = install({
     ...task,
-    ...launcher.release.inputFor(name),
+    ...registry.release.inputFor(name),
     spec: partsOf(definitionText(spec)),
     secretFiles: Object.entries(secrets).flatMap(([key, { _file }]) =>
       _file === undefined ? [] : [[definitionText(key), _file] as const],
@@ -55,7 +55,7 @@ export function installOnLaunchers(
     archiveFile: archive && childOf(scope, "Files", (id) => new FilesAsset(scope, id, archive)).path,
     hasHeldSecrets: sent.length > 0 || undefined,
   });
-  return [...sent.map((input) => localStep(scope, "stage-secrets", { ...task, ...input })), last];
+  return [...sent.map((input) => localProvisioner(scope, "stage-secrets", { ...task, ...input })), last];
 }
 
 /**

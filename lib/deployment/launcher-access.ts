@@ -2,7 +2,7 @@ import type { OnMasters } from "../contracts/deploy-provisioners";
 import { terraformLiteral } from "../private/terraform-literal";
 import type { MesosHost } from "../ssh/mesos-host";
 import type { ResolvedSshAccess } from "../ssh/ssh-access";
-import { stepAccess } from "../ssh/provisioner";
+import { provisionerAccess } from "../ssh/provisioner";
 
 /** The part of a `TaskRegistry` that a resource needs to run a provisioner on the masters. */
 export interface LauncherAccess {
@@ -24,5 +24,5 @@ export function launcherTriggers({ hosts, repair }: LauncherAccess): Record<stri
 
 /** The input with which a provisioner reaches the launchers during a deploy. */
 export function onMasters({ ssh, hosts, root }: LauncherAccess): OnMasters {
-  return { access: stepAccess(ssh, hosts), root };
+  return { access: provisionerAccess(ssh, hosts), root };
 }

@@ -12,12 +12,12 @@ import { requireFinishedReplacement } from "./finished-replacement";
 import { formatGate, requireGate } from "./format-gate";
 import { launcherFolder } from "./launcher-folder";
 import { guestSources, installNodeJs } from "../ssh/install-node-js";
-import { type NodeStep, onNode, uploadDirectory, UPLOADS } from "../ssh/connection";
+import { type MachineProvisioner, onNode, uploadDirectory, UPLOADS } from "../ssh/connection";
 import { instanceIdOf } from "../ssh/mesos-host";
 import { Teardown } from "./teardown";
 
 import type { LauncherAccess } from "./launcher-access";
-import type { LauncherProps } from "./launcher-props";
+import type { TaskRegistryProps } from "./task-registry-props";
 
 /** Installs the launcher on the masters, once a stack needs it, and records the cluster's format. */
 export class LauncherFiles {
@@ -28,7 +28,7 @@ export class LauncherFiles {
   constructor(
     private readonly launcher: Construct &
       LauncherAccess & { readonly teardown: Teardown; readonly amendments: Amendments },
-    private readonly props: LauncherProps,
+    private readonly props: TaskRegistryProps,
   ) {
     this.gate = props.oldest && formatGate(launcher, props.clusterName, props.oldest);
   }
@@ -45,7 +45,7 @@ export class LauncherFiles {
     const asset = scriptDirectory(launcher, "Files", launcherFolder());
     const removal = launcher.teardown.addLauncher();
     const gate = (this.gate ??= formatGate(launcher, props.clusterName, removal));
-    const steps = this.installation(asset.path);
+    const provisioners = this.installation(asset.path);
     // The machines of a cluster in this stack have their Node by now.
     const node = props.machines === undefined ? guestSources(launcher, props.mirror) : undefined;
     this.resources = launcher.hosts.map((machine, index) => {
@@ -62,7 +62,7 @@ export class LauncherFiles {
           amendments: Lazy.stringValue({ produce: () => launcher.amendments.hash() }),
         },
         dependsOn: [removal, gate],
-        provisioners: onNode(launcher, launcher.ssh, machine, [...first, ...steps]),
+        provisioners: onNode(launcher, launcher.ssh, machine, [...first, ...provisioners]),
       });
       if (index === 0) requireFinishedReplacement(resource, props.clusterName, machine.host);
       return withMetadata(resource, () => ({ amendments: launcher.amendments.entries() }));
@@ -71,7 +71,7 @@ export class LauncherFiles {
   }
 
   /** The provisioners that upload a folder with the launcher to a master, and install it. */
-  private installation(folder: string): NodeStep[] {
+  private installation(folder: string): MachineProvisioner[] {
     const { launcher, props } = this;
     const upload = `${UPLOADS}/launcher`;
     const args = `${launcher.root} ${launcher.hosts.length}`;

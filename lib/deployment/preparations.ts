@@ -2,26 +2,26 @@ import { dependable, type ITerraformDependable, type TerraformResource } from "c
 
 /** Makes resources wait for builds or checks, whichever of them are declared first. */
 export class Preparations {
-  private readonly steps = new Set<ITerraformDependable>();
-  private readonly held = new Set<TerraformResource>();
+  private readonly prerequisites = new Set<ITerraformDependable>();
+  private readonly dependents = new Set<TerraformResource>();
 
   /** The prerequisites so far. */
   public get all(): ITerraformDependable[] {
-    return [...this.steps];
+    return [...this.prerequisites];
   }
 
   /** Adds a resource that must succeed first. */
-  public add(step: ITerraformDependable): void {
-    if (this.steps.has(step)) return;
-    this.steps.add(step);
-    for (const resource of this.held) waitFor(resource, step);
+  public add(prerequisite: ITerraformDependable): void {
+    if (this.prerequisites.has(prerequisite)) return;
+    this.prerequisites.add(prerequisite);
+    for (const resource of this.dependents) waitFor(resource, prerequisite);
   }
 
   /** Adds a resource that waits for all prerequisites. */
-  public hold(resource: TerraformResource): void {
-    if (this.held.has(resource)) return;
-    this.held.add(resource);
-    for (const step of this.steps) waitFor(resource, step);
+  public addDependent(resource: TerraformResource): void {
+    if (this.dependents.has(resource)) return;
+    this.dependents.add(resource);
+    for (const prerequisite of this.prerequisites) waitFor(resource, prerequisite);
   }
 }
 
@@ -43,7 +43,7 @@ export class StartOrder {
     awaited: TerraformResource,
   ): void {
     this.all.add(awaited);
-    for (const name of after) preparationsOf(this.byName, name).hold(resource);
+    for (const name of after) preparationsOf(this.byName, name).addDependent(resource);
     preparationsOf(this.byName, taskName).add(awaited);
   }
 }

@@ -10,7 +10,7 @@ import { terraformLiteral } from "../private/terraform-literal";
 import { isUnitTest } from "../private/unit-test";
 import { withMetadata } from "../private/with-metadata";
 import { onDestroy, stored, storedAccess } from "../ssh/on-destroy";
-import { localStep, stepAccess } from "../ssh/provisioner";
+import { localProvisioner, provisionerAccess } from "../ssh/provisioner";
 import type { LauncherAccess } from "./launcher-access";
 
 const gates = new WeakSet<TerraformElement>();
@@ -70,14 +70,14 @@ export class Release {
       },
       // A master that is down must not delay a deploy that has not needed it.
       before: [
-        localStep(launcher, "record-release", () => ({
-          access: { ...stepAccess(ssh, hosts), timeoutSec: "0" },
+        localProvisioner(launcher, "record-release", () => ({
+          access: { ...provisionerAccess(ssh, hosts), timeoutSec: "0" },
           root,
           ...this.inputFor(),
         })),
       ],
-      steps: [
-        localStep(launcher, "check-manifest", () => ({
+      destroyProvisioners: [
+        localProvisioner(launcher, "check-manifest", () => ({
           access,
           root: stored("root"),
           ...this.inputFor(),

@@ -3,7 +3,7 @@ import { Annotations, type ITerraformDependable, Lazy, TerraformStack } from "cd
 import type { Construct } from "constructs";
 import { type LauncherAccess, onMasters } from "./launcher-access";
 import type { Owner } from "../contracts/owner";
-import { localStep } from "../ssh/provisioner";
+import { localProvisioner } from "../ssh/provisioner";
 import type { Access, Origin, Policy, PolicyLink } from "../contracts/policy-format";
 import { ClusterAccess, Protection } from "../task/properties/protection-options";
 import { PortProtocol } from "../task/properties/published-port";
@@ -37,7 +37,7 @@ export class TaskPolicies {
   private readonly internalLinks = new Map<string, readonly TaskLink[]>();
   /** The resources for which the cleanup of links waits, once there is one. */
   private readonly installs = new Preparations();
-  private lastStep?: NullResource;
+  private linkCleanup?: NullResource;
 
   constructor(private readonly launcher: Construct & LauncherAccess & { readonly owner: Owner }) {
     atSynth(launcher, () => this.warn());
@@ -53,17 +53,17 @@ export class TaskPolicies {
       networks.length > 0 ||
       links.some(({ inOtherStack }) => inOtherStack)
     )
-      this.installs.hold((this.lastStep ??= this.createLastStep()));
-    this.keepLinksUntil(resource);
+      this.installs.addDependent((this.linkCleanup ??= this.createLinkCleanup()));
+    this.retainLinksUntil(resource);
   }
 
   /** Whether a resource follows all tasks. */
-  public get hasLastStep(): boolean {
-    return this.lastStep !== undefined;
+  public get hasLinkCleanup(): boolean {
+    return this.linkCleanup !== undefined;
   }
 
   /** Keeps the links that a deploy removes open until a resource exists, because the old versions of tasks may run until then. */
-  public keepLinksUntil(resource: ITerraformDependable): void {
+  public retainLinksUntil(resource: ITerraformDependable): void {
     this.installs.add(resource);
   }
 
@@ -85,11 +85,11 @@ export class TaskPolicies {
   /** The policy of a task or a job, unless it is empty. The order of its lists does not change it. */
   public of(taskName: string): Policy | undefined {
     const [spec, internal] = [this.specs.get(taskName), this.internalLinks.get(taskName)];
-    if (spec === undefined || (this.lastStep === undefined && internal === undefined)) return undefined;
+    if (spec === undefined || (this.linkCleanup === undefined && internal === undefined)) return undefined;
     const mode = MODES[spec.protection];
     const links = listed([...spec.links, ...(internal ?? [])].map(policyLink));
     const networks = listed((spec.networks ?? []).map((name) => `${spec.application}/${name}`));
-    const origin = this.lastStep && this.origins.get(taskName);
+    const origin = this.linkCleanup && this.origins.get(taskName);
     if ([mode, links, networks, internal, origin].every((part) => part === undefined)) return undefined;
     return {
       mode,
@@ -99,15 +99,15 @@ export class TaskPolicies {
       hostPorts: mode && listed(spec.hostPorts),
       isOffline: this.offline.has(taskName) || undefined,
       isInternal: internal && true,
-      keepsFormer: this.lastStep && true,
-      stack: this.lastStep && TerraformStack.of(this.launcher).node.id,
+      keepsFormer: this.linkCleanup && true,
+      stack: this.linkCleanup && TerraformStack.of(this.launcher).node.id,
       origin,
     };
   }
 
   /** A rehearsal shows a forgotten link only if the task tries that connection. */
   private warn(): void {
-    if (this.lastStep === undefined) return;
+    if (this.linkCleanup === undefined) return;
     const holders = new Map<string, PolicyHolder>();
     for (const [name, spec] of this.specs) holders.set(name, { spec, policy: this.of(name) ?? {} });
     for (const [name, holder] of holders) {
@@ -119,7 +119,7 @@ export class TaskPolicies {
   }
 
   /** Closes the links that a deploy has removed, once it has updated all tasks. Its trigger is no hash, so that a plan can show what changes. */
-  private createLastStep(): NullResource {
+  private createLinkCleanup(): NullResource {
     const { launcher } = this;
     const recorded = (name: string) => {
       const { mode, links, networks, access, isOffline } = this.of(name) ?? {};
@@ -129,7 +129,7 @@ export class TaskPolicies {
     return new NullResource(launcher, "Links", {
       triggers: { policies: Lazy.stringValue({ produce: policies }) },
       provisioners: [
-        localStep(launcher, "drop-former-links", { ...onMasters(launcher), owner: launcher.owner }),
+        localProvisioner(launcher, "drop-former-links", { ...onMasters(launcher), owner: launcher.owner }),
       ],
     });
   }

@@ -19,7 +19,7 @@ import type { CompleteTask } from "../task/properties/task-rules";
 import { ApplicationUpdate } from "./application-update";
 import { Applications } from "./applications";
 import { warnOfAwsMistakes } from "./aws-warnings";
-import { Launcher } from "./launcher";
+import { TaskRegistry } from "./task-registry";
 import { preparationsOf, waitFor } from "./preparations";
 import { childOf } from "../private/shared-children";
 import { type TaskSpec } from "../contracts/task-spec";
@@ -49,24 +49,24 @@ export function declareTask(
   task: CompleteTask,
   runsOnDeploy?: boolean,
 ): ITerraformDependable[] {
-  const [launcher, isJob] = [Launcher.of(task.cluster), runsOnDeploy !== undefined];
-  launcher.tasks.add(scope, task, runsOnDeploy);
-  warnOfAwsMistakes(scope, launcher, task);
-  const routers = isJob ? [] : launcher.routes.add(scope, task);
-  launcher.teardown.add(task.taskName, isJob);
-  launcher.folderImages?.addTask(task.image, task.taskName);
-  launcher.files.requireGate();
-  launcher.release.add(
+  const [registry, isJob] = [TaskRegistry.of(task.cluster), runsOnDeploy !== undefined];
+  registry.tasks.add(scope, task, runsOnDeploy);
+  warnOfAwsMistakes(scope, registry, task);
+  const routers = isJob ? [] : registry.routes.add(scope, task);
+  registry.teardown.add(task.taskName, isJob);
+  registry.folderImages?.addTask(task.image, task.taskName);
+  registry.files.requireGate();
+  registry.release.add(
     task.taskName,
-    launcher.folderImages?.folderOf(task.image) ?? ApplicationUpdate.of(scope)?.folder,
+    registry.folderImages?.folderOf(task.image) ?? ApplicationUpdate.of(scope)?.folder,
   );
   return [
-    launcher.teardown.services,
-    ...launcher.files.upload(),
+    registry.teardown.services,
+    ...registry.files.upload(),
     ...routers,
-    ...imageRights(launcher, task),
-    ...aliases(scope, launcher, task),
-    ...secretRights(scope, launcher, task),
+    ...imageRights(registry, task),
+    ...aliases(scope, registry, task),
+    ...secretRights(scope, registry, task),
     ...new Set(task.volumes.flatMap(({ volume }) => volume._place.offered ?? [])),
   ];
 }
@@ -78,23 +78,23 @@ export function connectTask(
   spec: TaskSpec,
   { installed, version, done }: TaskResources,
 ): void {
-  const launcher = Launcher.of(task.cluster);
+  const registry = TaskRegistry.of(task.cluster);
   useUploads(task, [installed, done], {
-    repair: launcher.repair,
+    repair: registry.repair,
     prepareFor(uploaded) {
-      prepareFor(launcher, task, uploaded);
+      prepareFor(registry, task, uploaded);
       // Other tasks wait for the same upload, and this one may depend on them.
       dropCircularWaits(uploaded, () => task.dependsOn ?? []);
     },
   });
-  prepareFor(launcher, task, installed);
-  useRole(scope, launcher, task, installed);
+  prepareFor(registry, task, installed);
+  useRole(scope, registry, task, installed);
   limitSecrets(scope, installed, task);
-  launcher.policies.add(scope, task, installed);
+  registry.policies.add(scope, task, installed);
   awaitLazyTexts(scope, task, spec, version);
   atSynth(scope, () => refuseSensitiveValues(scope, version.triggersInput ?? {}));
-  launcher.followed.add(spec, version);
-  launcher.startOrder.add(task.taskName, installed, awaitedBy(task), done);
+  registry.followed.add(spec, version);
+  registry.startOrder.add(task.taskName, installed, awaitedBy(task), done);
 }
 
 /** The triggers that describe the spec of a task. */
@@ -103,7 +103,7 @@ export function versionTriggers(
   task: CompleteTask,
   spec: TaskSpec,
 ): Record<string, string> {
-  const { privateKeyFile } = Launcher.of(task.cluster).ssh;
+  const { privateKeyFile } = TaskRegistry.of(task.cluster).ssh;
   return {
     ...specTriggers(spec, task.cluster.clusterName),
     ...fingerprintsTrigger(scope, privateKeyFile, spec, task),
@@ -117,12 +117,12 @@ export function updateTask(
   spec: TaskSpec,
   { installed, version }: Omit<TaskResources, "done">,
 ): void {
-  const launcher = Launcher.of(task.cluster);
+  const registry = TaskRegistry.of(task.cluster);
   version.triggers = { ...otherTriggers(version), ...versionTriggers(scope, task, spec) };
   awaitLazyTexts(scope, task, spec, version);
-  launcher.followed.add(spec, version);
+  registry.followed.add(spec, version);
   limitSecrets(scope, installed, task);
-  for (const policy of secretRights(scope, launcher, task)) waitFor(installed, policy);
+  for (const policy of secretRights(scope, registry, task)) waitFor(installed, policy);
 }
 
 function otherTriggers({ triggersInput = {} }: NullResource): Record<string, string> {
@@ -145,28 +145,28 @@ function awaitLazyTexts(scope: Construct, task: CompleteTask, spec: TaskSpec, ve
 }
 
 /** Lets the agents that may run a task pull its image from Amazon ECR. */
-function imageRights(launcher: Launcher, { image, agentGroup }: CompleteTask): ITerraformDependable[] {
-  const roleArns = launcher.agentRoleArns(agentGroup);
+function imageRights(registry: TaskRegistry, { image, agentGroup }: CompleteTask): ITerraformDependable[] {
+  const roleArns = registry.agentRoleArns(agentGroup);
   if (!mayBeInEcr(image) || roleArns.length === 0) return [];
-  return childOf(launcher, "ImageRights", (id) => new ImageRights(launcher, id)).add(image, roleArns);
+  return childOf(registry, "ImageRights", (id) => new ImageRights(registry, id)).add(image, roleArns);
 }
 
-function aliases(scope: Construct, launcher: Launcher, task: CompleteTask): ITerraformDependable[] {
+function aliases(scope: Construct, registry: TaskRegistry, task: CompleteTask): ITerraformDependable[] {
   if (task.application === undefined) return [];
-  const create = (id: string) => new Applications(launcher, id, launcher, launcher.files.upload());
-  return [childOf(launcher, "Applications", create).add(scope, task)];
+  const create = (id: string) => new Applications(registry, id, registry, registry.files.upload());
+  return [childOf(registry, "Applications", create).add(scope, task)];
 }
 
 /** The masters' right to read the task's secrets in AWS. If their role is not known, you must grant it yourself. A second call only updates it. */
-function secretRights(scope: Construct, launcher: Launcher, task: CompleteTask): ITerraformDependable[] {
-  const { masterRoleArn: roleArn } = launcher;
+function secretRights(scope: Construct, registry: TaskRegistry, task: CompleteTask): ITerraformDependable[] {
+  const { masterRoleArn: roleArn } = registry;
   const secrets = Object.values(task.secrets).flatMap(({ _stored }) => _stored ?? []);
   if (roleArn === undefined || secrets.length === 0) return [];
   const granted = scope.node.tryFindChild("SecretRights") as SecretRights | undefined;
   granted?.allow(secrets);
   if (granted !== undefined) return [];
   const rights = new SecretRights(scope, "SecretRights", roleArn, secrets);
-  followProvider(rights, launcher);
+  followProvider(rights, registry);
   return [rights.policy];
 }
 
@@ -175,21 +175,21 @@ function secretRights(scope: Construct, launcher: Launcher, task: CompleteTask):
  * application. The tasks without an application count as one.
  */
 function prepareFor(
-  { builds, folderImages, agentCheck }: Launcher,
+  { builds, folderImages, agentCheck }: TaskRegistry,
   { application, image, dependsOn = [] }: Pick<CompleteTask, "application" | "image" | "dependsOn">,
   resource: NullResource,
 ): void {
   const own = preparationsOf(builds, application);
   for (const build of folderImages?.resourcesOf(image) ?? []) own.add(build);
-  own.hold(resource);
+  own.addDependent(resource);
   for (const dependency of dependsOn) waitFor(resource, dependency);
-  agentCheck.hold(resource);
+  agentCheck.addDependent(resource);
 }
 
 /** Creates a task's role, if any, before the task starts, and keeps it until the task has stopped. */
 function useRole(
   scope: Construct,
-  { teardown }: Launcher,
+  { teardown }: TaskRegistry,
   { role, cluster }: CompleteTask,
   start: NullResource,
 ): void {

@@ -24,7 +24,7 @@ import {
   stored,
   storedAccess,
 } from "../ssh/on-destroy";
-import { localStep } from "../ssh/provisioner";
+import { localProvisioner } from "../ssh/provisioner";
 import { type TaskElsewhere } from "../contracts/resource-metadata";
 
 /** Properties for `Teardown`. */
@@ -38,7 +38,7 @@ export interface TeardownProps extends ClusterBasics {
   /** Agents whose tasks are moved before the agent is removed. */
   readonly agents: readonly AgentMember[];
   /** Whether the cleanup of links follows all tasks. It can stop a renamed service. */
-  readonly hasLastStep: () => boolean;
+  readonly hasLinkCleanup: () => boolean;
   /** The input by which a removal is signed. */
   readonly release: () => OfRelease;
   /** Whether this program creates the cluster, in any of its stacks. */
@@ -88,9 +88,9 @@ export class Teardown extends Construct {
       name: stored("service"),
       owner,
       elsewhere: elsewhere(),
-      declared: props.hasLastStep() ? names.filter((name) => !jobs.has(name)) : undefined,
+      declared: props.hasLinkCleanup() ? names.filter((name) => !jobs.has(name)) : undefined,
     });
-    this.services = this.create("Services", localStep(this, "remove-task", removal), {
+    this.services = this.create("Services", localProvisioner(this, "remove-task", removal), {
       own: { service: "${each.key}" },
     });
     if (!props.forget)
@@ -110,8 +110,8 @@ export class Teardown extends Construct {
   /** Lets a deploy remove a service only if these images can be built. */
   public requireBuilds(builds: () => ImageBuild[]): void {
     const input = () => ({ ...this.masters, service: stored("service"), builds: builds() });
-    const step = atDestroy(localStep(this, "try-builds", input));
-    this.services.provisioners &&= [step, ...this.services.provisioners];
+    const provisioner = atDestroy(localProvisioner(this, "try-builds", input));
+    this.services.provisioners &&= [provisioner, ...this.services.provisioners];
   }
 
   /** The stack as the masters know it, once it has a launcher. A renamed stack keeps the id of that resource, which no other stack has. */
@@ -127,7 +127,7 @@ export class Teardown extends Construct {
       owner: { ...this.owner, id: "${self.id}" },
       declared: this.names,
     });
-    const launcher = this.create("Launcher", localStep(this, "uninstall-launcher", removal), {
+    const launcher = this.create("Launcher", localProvisioner(this, "uninstall-launcher", removal), {
       own: { service: "" },
     });
     this.launcher = launcher;
@@ -146,7 +146,7 @@ export class Teardown extends Construct {
   private moveTasks(agents: readonly AgentMember[]): TerraformData {
     const drain = this.create(
       "Agents",
-      localStep(this, "drain-agent", { ...this.masters, address: stored("address") }),
+      localProvisioner(this, "drain-agent", { ...this.masters, address: stored("address") }),
       { own: { address: "${each.value.address}" }, triggersReplace: { instance: "${each.value.instance}" } },
     );
     const members = () =>
@@ -157,11 +157,19 @@ export class Teardown extends Construct {
 
   private create(
     id: string,
-    step: LocalExecProvisioner,
+    provisioner: LocalExecProvisioner,
     more: Pick<OnDestroyProps, "own" | "triggersReplace">,
   ): TerraformData {
     const { hosts, ssh, launcherRoot: root, forget } = this.props;
-    return onDestroy(this, id, { hosts, ssh, root, forget, ...more, steps: [step], dependsOn: this.reach });
+    return onDestroy(this, id, {
+      hosts,
+      ssh,
+      root,
+      forget,
+      ...more,
+      destroyProvisioners: [provisioner],
+      dependsOn: this.reach,
+    });
   }
 }
 

@@ -4,7 +4,7 @@ import type { Construct } from "constructs";
 import { localOf } from "../private/shared-children";
 import { FILE_PREFIX } from "../contracts/definition-format";
 import type { StagedSecrets } from "../contracts/deploy-provisioners";
-import { addCheck } from "../private/kept-value";
+import { addCheck } from "../private/preserved-value";
 import { terraformLiteral } from "../private/terraform-literal";
 import { FILE_LIMITS } from "../task/properties/file-source";
 import { exactBase64 } from "../task/properties/secret-variable";
@@ -17,13 +17,13 @@ import { routeSecrets } from "../task/definition/routing";
 type Secrets = Readonly<Record<string, TaskSecret>>;
 
 /** Linux allows 128 KiB in a variable, and macOS 1 MiB in all of a process together. In characters. */
-const [PART, STEP] = [120_000, 720_000];
+const [PART, BATCH] = [120_000, 720_000];
 
 /** For one secret of a route, which must fit into a variable in base64. */
 const MOST_ROUTE_BYTES = 96_000;
 
 /** Enough for `FILE_LIMITS.compressedBytes` in base64, with the names of the files. Nothing compresses a secret. */
-const FILE_STEPS = 4;
+const FILE_BATCHES = 4;
 
 /** The inputs of the provisioners that send them. The synth does not know the size of files, so the last ones may get nothing. */
 export function sentSecrets(scope: Construct, all: Secrets): StagedSecrets[] {
@@ -33,12 +33,12 @@ export function sentSecrets(scope: Construct, all: Secrets): StagedSecrets[] {
   );
   if (files.length === 0) return others.length === 0 ? [] : [{ secrets }];
   const json = sensitiveLocal(scope, "SecretFiles", Fn.jsonencode(Object.fromEntries(files)));
-  return Array.from({ length: FILE_STEPS }, (_, step) => {
-    const offset = step * STEP;
+  return Array.from({ length: FILE_BATCHES }, (_, batch) => {
+    const offset = batch * BATCH;
     const part = (index: number) => `\${substr(${json}, ${offset + index * PART}, ${PART})}`;
     return {
       secrets,
-      files: { offset, parts: Array.from({ length: STEP / PART }, (_, index) => part(index)) },
+      files: { offset, parts: Array.from({ length: BATCH / PART }, (_, index) => part(index)) },
     };
   });
 }

@@ -1,4 +1,4 @@
-import { FILE_PREFIX, WORD_PREFIX } from "../contracts/definition-format";
+import { FILE_PREFIX, ARGUMENT_PREFIX } from "../contracts/definition-format";
 import { linkAdvice, outcomeOf } from "../contracts/policy-advice";
 import type { Policy } from "../contracts/policy-format";
 import { TASK_DOMAIN } from "../contracts/task-domain";
@@ -54,7 +54,8 @@ export function plainTexts({
   );
   return [
     ...variables.map(
-      ([name, value]) => [name.startsWith(WORD_PREFIX) ? "command" : `environment.${name}`, value] as const,
+      ([name, value]) =>
+        [name.startsWith(ARGUMENT_PREFIX) ? "command" : `environment.${name}`, value] as const,
     ),
     ...command.map((word) => ["command", word] as const),
     ...args.map((word) => ["args", word] as const),

@@ -2,7 +2,7 @@
 import { TerraformStack } from "cdktf";
 import { visitorsOf, type Way, withIngress } from "../contracts/exposure";
 import { isEveryone } from "../contracts/exposure-text";
-import { Launcher } from "../deployment/launcher";
+import { TaskRegistry } from "../deployment/task-registry";
 import { configurationOf, resolve } from "./configuration";
 import { ADMIN_PORTS, networksOf } from "./open-ports";
 
@@ -27,13 +27,13 @@ const DATABASES: Readonly<Record<number, string>> = {
 /** A way, and the launcher in the stack that creates its cluster. */
 interface KnownWay {
   readonly way: Way;
-  readonly home: Launcher;
+  readonly home: TaskRegistry;
 }
 
 /** The ways to the tasks of a stack, each with the path of its task. It leaves out clusters that the program does not create. */
 export function waysIn(stack: TerraformStack): (readonly [path: string, KnownWay])[] {
-  const launchers = stack.node.findAll().filter((one) => one instanceof Launcher);
-  return launchers.flatMap((launcher) => {
+  const registries = stack.node.findAll().filter((one) => one instanceof TaskRegistry);
+  return registries.flatMap((launcher) => {
     const home = launcher.routers ? launcher : launcher.inOtherStacks.find(({ routers }) => routers);
     if (home === undefined) return [];
     const shared = home.exposure.sharedWays;
@@ -48,9 +48,9 @@ export function openWay({ way, home }: KnownWay): string[] {
   const { kind, protocol, port = 0, taskPort } = way;
   if (kind !== "published port" && kind !== "host port") return [];
   // On AWS, `openPorts` has already refused the rule for such a port, or the user has accepted it there.
-  const isJudged = home.outbound !== undefined && port in ADMIN_PORTS;
+  const isChecked = home.outbound !== undefined && port in ADMIN_PORTS;
   const program =
-    DATABASES[taskPort] ?? (protocol === "tcp" && !isJudged ? ADMIN_PORTS[taskPort] : undefined);
+    DATABASES[taskPort] ?? (protocol === "tcp" && !isChecked ? ADMIN_PORTS[taskPort] : undefined);
   if (program === undefined) return [];
   const stack = TerraformStack.of(home);
   const open = networksOf({ cidr_blocks: resolve(stack, visitorsOf(way)) }, configurationOf(stack)).filter(

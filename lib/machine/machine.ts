@@ -2,7 +2,7 @@ import { Instance as AwsInstance } from "@cdktf/provider-aws/lib/instance";
 import { Fn, type IResolveContext, type ITerraformDependable, Lazy } from "cdktf";
 import { Construct } from "constructs";
 import { USER_DATA_TAG } from "../contracts/aws-tags";
-import { keepAttribute } from "../private/kept-value";
+import { preserveAttribute } from "../private/preserved-value";
 import { tags } from "../private/tags";
 import { isEbsOptimized } from "./instance-type";
 
@@ -65,7 +65,7 @@ const NOT_FOLLOWED = [
   "user_data",
   "user_data_base64",
   `tags["${USER_DATA_TAG}"]`,
-  // Other subnets, or another number of zones: `keepSubnets` refuses a plan that would remove the subnet of a machine.
+  // Other subnets, or another number of zones: `retainSubnets` refuses a plan that would remove the subnet of a machine.
   "subnet_id",
   "availability_zone",
   // A spot instance, or no longer one.
@@ -140,9 +140,14 @@ export class Machine extends Construct {
    * @param refusal error that stops a plan if the existing machine has another type than the configured one; it may use
    * the expression `self.instance_type`. Without it, the plan continues.
    */
-  public keepType(refusal?: string): void {
+  public preserveType(refusal?: string): void {
     const type = `"${this.instance.instanceTypeInput}"`;
-    keepAttribute(this.instance, "instance_type", type, refusal === undefined ? undefined : () => refusal);
+    preserveAttribute(
+      this.instance,
+      "instance_type",
+      type,
+      refusal === undefined ? undefined : () => refusal,
+    );
   }
 }
 

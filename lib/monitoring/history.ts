@@ -2,7 +2,7 @@ import type { Construct } from "constructs";
 import { HISTORY_VOLUME } from "../contracts/monitoring-names";
 import { ValidationError } from "../errors";
 import type { IMesosCluster } from "../workloads/i-mesos-cluster";
-import { Launcher } from "../deployment/launcher";
+import { TaskRegistry } from "../deployment/task-registry";
 import type { IVolume } from "../task/volumes/volume";
 import { Volumes } from "../task/volumes/volumes";
 import type { MonitoringProps } from "./monitoring-props";
@@ -28,7 +28,7 @@ export function addHistoryVolume(
 ): IVolume | undefined {
   const options = { useAnyData: true, sizeGiB, ...(host !== undefined && { host }) };
   const volume = Volumes.ofCreated(cluster)?.add(HISTORY_VOLUME, options);
-  Launcher.of(cluster).files.requireGate();
+  TaskRegistry.of(cluster).files.requireGate();
   return volume;
 }
 
@@ -46,9 +46,9 @@ export function historyVolume(scope: Construct, props: MonitoringProps): IVolume
       "'keepHistory' must be true with 'volume', got false; remove one of them",
     );
   if (!keepHistory) return undefined;
-  const kept = volume ?? addHistoryVolume(cluster, historyGiB);
-  if (kept !== undefined) return kept;
-  const fix = Launcher.of(cluster).isPlainMesos
+  const storage = volume ?? addHistoryVolume(cluster, historyGiB);
+  if (storage !== undefined) return storage;
+  const fix = TaskRegistry.of(cluster).isPlainMesos
     ? "a plain Mesos has no volumes, so set"
     : "pass a Volume, or set";
   throw new ValidationError(

@@ -25,7 +25,7 @@ import { checkSecrets, validateAlerts } from "./validate-alerts";
 import { validateCharts, validatePageRoute } from "./validate-page";
 import { fitSize, validateTasks } from "./validate-tasks";
 import { type WatchedTask, watchedTasks } from "./watched-tasks";
-import { Launcher } from "../deployment/launcher";
+import { TaskRegistry } from "../deployment/task-registry";
 import { validateWholeNumber } from "../private/value-checks";
 import { validateRegistry } from "../private/docker-image";
 
@@ -52,7 +52,7 @@ export class Monitoring extends Construct {
       validateWholeNumber(this, "memoryMiB", props.memoryMiB, [128, 2 ** 24]);
     if (alerts !== undefined) validateAlerts(this, alerts);
     if (route !== undefined) validatePageRoute(this, route);
-    const { policies, specs } = Launcher.of(cluster);
+    const { policies, specs } = TaskRegistry.of(cluster);
     const own = watchedOwnTasks(props);
     const tasks = [...(props.tasks ?? specs.map(({ taskName }) => ({ taskName }))), ...own];
     validateTasks(this, tasks);
@@ -77,11 +77,11 @@ export class Monitoring extends Construct {
 
   /** At synth, adds what the program has declared after the monitoring. */
   #complete(before: readonly WatchedTask[]): void {
-    const launcher = Launcher.of(this.#props.cluster);
+    const registry = TaskRegistry.of(this.#props.cluster);
     const own = watchedOwnTasks(this.#props);
-    const specs = launcher.specs.filter((spec) => !own.some(({ taskName }) => taskName === spec.taskName));
+    const specs = registry.specs.filter((spec) => !own.some(({ taskName }) => taskName === spec.taskName));
     const tasks = this.#props.tasks ?? specs.map(({ taskName }) => ({ taskName }));
-    if (this.#props.tasks === undefined) warnOfOtherStacks(this, launcher);
+    if (this.#props.tasks === undefined) warnOfOtherStacks(this, registry);
     const watched = watchedTasks(withAddresses(this.#props.cluster, [...tasks, ...own]), specs);
     if (!isDeepStrictEqual(watched, before)) this.#redefine(this.#prometheus(watched));
   }
@@ -105,7 +105,7 @@ export class Monitoring extends Construct {
   #sendAlerts(alerts: AlertOptions, replicas: number): void {
     const { cluster, secretsVersion } = this.#props;
     if (cluster instanceof MesosCluster) openMailPort(cluster, alerts.mail);
-    Launcher.of(cluster).policies.setOrigin(ALERTS_TASK, { place: "alerts of the Monitoring" });
+    TaskRegistry.of(cluster).policies.setOrigin(ALERTS_TASK, { place: "alerts of the Monitoring" });
     const started = this.#run("Alerts", { ...alertsTask(alerts, replicas), secretsVersion });
     const resource = started.node.defaultChild as TerraformResource;
     resource.dependsOn = [...(resource.dependsOn ?? []), dependable(checkSecrets(this, alerts))];
@@ -117,7 +117,7 @@ export class Monitoring extends Construct {
     const props = ownProps({ ...task, ...OWN_CONTAINER, cluster, image, startTimeoutSec, dependsOn });
     const started = new MesosTask(this, id, props);
     // A move would lose the history that is not on a volume.
-    Launcher.of(cluster).amendments.forbidMoves(started.taskName);
+    TaskRegistry.of(cluster).amendments.forbidMoves(started.taskName);
     this.#running.set(started.taskName, started);
     return started;
   }
@@ -125,19 +125,19 @@ export class Monitoring extends Construct {
 
 /** Marks the tasks that have a fixed address. */
 function withAddresses(cluster: IMesosCluster, tasks: readonly MonitoredTask[]): MonitoredTask[] {
-  const launcher = Launcher.of(cluster);
-  const specs = [...launcher.inOtherStacks, launcher].flatMap((one) => one.specs);
+  const registry = TaskRegistry.of(cluster);
+  const specs = [...registry.inOtherStacks, registry].flatMap((one) => one.specs);
   const declared = new Map(specs.map(({ taskName, fixedAddress }) => [taskName, fixedAddress]));
   return tasks.map((task) =>
-    (task.fixedAddress ?? declared.get(task.taskName) ?? launcher.fixedAddresses)
+    (task.fixedAddress ?? declared.get(task.taskName) ?? registry.fixedAddresses)
       ? { ...task, fixedAddress: true }
       : task,
   );
 }
 
 /** Those stacks are deployed on their own, so alerts for their tasks would be false in between. */
-function warnOfOtherStacks(scope: Construct, launcher: Launcher): void {
-  for (const other of launcher.inOtherStacks) {
+function warnOfOtherStacks(scope: Construct, registry: TaskRegistry): void {
+  for (const other of registry.inOtherStacks) {
     const tasks = other.specs.map(
       (spec) => `{ taskName: "${spec.taskName}", copies: ${leastReplicas(spec)} }`,
     );

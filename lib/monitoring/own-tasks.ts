@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import { machineText } from "../machine/machine-text";
-import { Launcher } from "../deployment/launcher";
+import { TaskRegistry } from "../deployment/task-registry";
 import type { MesosTaskProps } from "../task/properties/mesos-task-props";
 import { METRICS_PORT } from "../contracts/ports";
 import { TASK_DOMAIN } from "../contracts/task-domain";
@@ -60,9 +60,9 @@ const SPREAD = { spread: true, fixedAddress: false };
 
 /** The tasks of the monitoring, which it watches like the others. */
 export function watchedOwnTasks({ cluster, alerts }: MonitoringProps): MonitoredTask[] {
-  const launcher = Launcher.of(cluster);
+  const registry = TaskRegistry.of(cluster);
   // A plain Mesos cannot keep replicas on different agents.
-  const agentCount = launcher.isPlainMesos ? undefined : launcher.agentCount;
+  const agentCount = registry.isPlainMesos ? undefined : registry.agentCount;
   const copies = Math.min(agentCount ?? 1, 2);
   return [
     { taskName: PAGE_TASK, copies: 1 },
@@ -101,7 +101,7 @@ export function prometheusTask(props: MonitoringProps, tasks: readonly WatchedTa
     taskName: PAGE_TASK,
     image: PROMETHEUS,
     shellCommand: startPrometheus({
-      "rules.yml": JSON.stringify(rules(tasks, Launcher.of(cluster).mastersRunTasks)),
+      "rules.yml": JSON.stringify(rules(tasks, TaskRegistry.of(cluster).mastersRunTasks)),
       ...pageFiles(),
     }),
     environment: {

@@ -8,7 +8,7 @@ import { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { followProvider, chosenProvider } from "../private/aws-provider";
 import { requireAwsProvider } from "../private/aws-provider-version";
-import { addCheck, ignoreChanges, keepAttribute } from "../private/kept-value";
+import { addCheck, ignoreChanges, preserveAttribute } from "../private/preserved-value";
 import { validateOwnerName } from "../private/owner-name";
 import { tags } from "../private/tags";
 import { Cidr, formatCidr, parseNetwork } from "../contracts/ipv4";
@@ -29,7 +29,7 @@ import {
   validateWholeNumber,
 } from "../private/value-checks";
 import { PrivateSubnets, PublicSubnets } from "./subnets";
-import { keepPathOfNamed } from "../private/rename-guard";
+import { preservePathOfNamed } from "../private/rename-guard";
 
 /** NAT gateways, through which machines in private subnets reach the internet. */
 export enum NatGateways {
@@ -141,7 +141,7 @@ export class Network extends Construct implements INetwork {
     const cidr = validateVpcCidr(this, props.cidr ?? "10.0.0.0/16", zones);
     const cidrs = subnetCidrs(cidr, zones);
     const owner = props.networkName;
-    keepPathOfNamed(this, "network", owner);
+    preservePathOfNamed(this, "network", owner);
 
     this.vpcCidr = formatCidr(cidr);
     this.availabilityZones = props.availabilityZones ?? availableZones(this, zones);
@@ -216,9 +216,9 @@ export class Network extends Construct implements INetwork {
    *
    * @internal
    */
-  public _keepPlace(): void {
+  public _preservePlace(): void {
     const cidr = JSON.stringify(this.vpcCidr);
-    keepAttribute(
+    preserveAttribute(
       this.#vpc,
       "cidr_block",
       cidr,
@@ -226,7 +226,7 @@ export class Network extends Construct implements INetwork {
         `${this.node.path}: 'cidr' is ${cidr}, but machines are in a VPC with "${live}", which ` +
         "cannot change. Set that again. For another range, create a second network and cluster.",
     );
-    for (const subnet of this.#subnets) subnet.keepZone();
+    for (const subnet of this.#subnets) subnet.preserveZone();
   }
 }
 
@@ -256,17 +256,17 @@ function createVpc(scope: Construct, owner: string, cidrBlock: string): AwsVpc {
     vpcId: vpc.id,
     tags: tags(owner, "default-closed"),
   });
-  if (chosenProvider(scope) !== undefined) keepRegion(scope, vpc);
+  if (chosenProvider(scope) !== undefined) preserveRegion(scope, vpc);
   return vpc;
 }
 
 /** Stops a plan that would replace the VPC in another region. Its clusters check that too, but they may be in other stacks. */
-function keepRegion(scope: Construct, vpc: AwsVpc): void {
+function preserveRegion(scope: Construct, vpc: AwsVpc): void {
   const region = `data.aws_region.${new DataAwsRegion(scope, "Kept-Region").friendlyUniqueId}.region`;
   const refusal = (live: string) =>
     `${scope.node.path}: the network is in ${live}, but the region of 'provider' is \${${region}}, and a live network cannot ` +
     `move. Give it an AwsProvider for ${live}.`;
-  keepAttribute(vpc, "region", region, refusal);
+  preserveAttribute(vpc, "region", region, refusal);
 }
 
 const NAT_COUNTS = { [NatGateways.NONE]: 0, [NatGateways.ONE]: 1, [NatGateways.ONE_PER_ZONE]: MAX_ZONES };

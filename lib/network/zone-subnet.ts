@@ -2,7 +2,7 @@ import { RouteTableAssociation as AwsRouteTableAssociation } from "@cdktf/provid
 import { Subnet as AwsSubnet } from "@cdktf/provider-aws/lib/subnet";
 import { type ITerraformDependable, Token } from "cdktf";
 import { Construct } from "constructs";
-import { keepAttribute } from "../private/kept-value";
+import { preserveAttribute } from "../private/preserved-value";
 
 /** Properties for `ZoneSubnet`. */
 export interface ZoneSubnetProps {
@@ -55,10 +55,10 @@ export class ZoneSubnet extends Construct {
   }
 
   /** Refuses another zone, as it would replace the subnet and all machines in it. */
-  public keepZone(): void {
+  public preserveZone(): void {
     const { zone } = this.props;
     if (Token.isUnresolved(zone)) return;
-    keepAttribute(
+    preserveAttribute(
       this.subnet,
       "availability_zone",
       `"${zone}"`,

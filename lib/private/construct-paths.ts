@@ -8,7 +8,7 @@ import { invalid } from "./value-checks";
 const HIDDEN_ID = "Default";
 
 /** For each stack, the deployed paths by the present ones. */
-const kept = new WeakMap<TerraformStack, Map<string, string>>();
+const deployedPaths = new WeakMap<TerraformStack, Map<string, string>>();
 
 /** Lets you rename a deployed construct, or move it to another scope in its stack, without a change to its resources. */
 // eslint-disable-next-line @typescript-eslint/no-extraneous-class -- jsii exports no functions
@@ -33,7 +33,7 @@ export class ConstructPaths {
       throw invalid(stack, "path", 'be a path below the stack, such as "Platform/Mesos"', path);
     if (elementsOf(stack).some(({ node }) => isWithin(idsOf(node, stack).join("/"), path)))
       throw invalid(stack, "path", "name a construct that is declared later", path, "move this call up");
-    const paths = kept.get(stack) ?? redirectNames(stack);
+    const paths = deployedPaths.get(stack) ?? redirectNames(stack);
     if (paths.has(path))
       throw invalid(
         stack,
@@ -76,7 +76,7 @@ export function deployedHashOf(scope: IConstruct): string {
 /** Constructs read the names of their resources while they declare them, so an override afterwards would come too late. */
 function redirectNames(stack: TerraformStack): Map<string, string> {
   const paths = new Map<string, string>();
-  kept.set(stack, paths);
+  deployedPaths.set(stack, paths);
   const original = stack.getLogicalId.bind(stack);
   stack.getLogicalId = (element) => {
     const node = TerraformElement.isTerraformElement(element) ? element.node : element;
@@ -106,7 +106,7 @@ function clashes(stack: TerraformStack): string[] {
 function deployedIds(node: Node, stack: TerraformStack): string[] {
   const ids = idsOf(node, stack);
   for (let length = ids.length; length > 0; length--) {
-    const deployed = kept.get(stack)?.get(ids.slice(0, length).join("/"));
+    const deployed = deployedPaths.get(stack)?.get(ids.slice(0, length).join("/"));
     if (deployed !== undefined) return [...deployed.split("/").filter(Boolean), ...ids.slice(length)];
   }
   return ids;

@@ -3,7 +3,7 @@ import { join, relative } from "node:path";
 import { App, type TerraformResource } from "cdktf";
 import type { IConstruct } from "constructs";
 import { shellWord } from "../contracts/shell-word";
-import { addCheck } from "./kept-value";
+import { addCheck } from "./preserved-value";
 
 /** File in which Terraform leaves a state that it could not save, in the folder where it ran. */
 const ERRORED_STATE = "errored.tfstate";

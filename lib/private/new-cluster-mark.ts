@@ -1,7 +1,7 @@
 import { dependable } from "cdktf";
 import { NEW_CLUSTER_MARK } from "../contracts/format";
 import type { TerraformData } from "./terraform-data";
-import { ignoreChanges } from "./kept-value";
+import { ignoreChanges } from "./preserved-value";
 
 /** Conditions on the format in which a cluster was created. A migration does not change them. */
 export interface ClusterMark {

@@ -36,7 +36,7 @@ const S3_PLACE = ["bucket", "key", "workspace_key_prefix", "endpoints"];
  * @param folder folder in which Terraform runs for the stack
  * @param dataDirectory `TF_DATA_DIR` of Terraform, if any
  */
-export function keepRecordedBackend(
+export function reconcileRecordedBackend(
   folder: string,
   { type, config }: Backend,
   dataDirectory = ".terraform",
@@ -93,6 +93,6 @@ export function followRenamedProject({ node: { root } }: IConstruct): void {
     const folder = writableStackFolder(stack);
     if (folder === undefined || dirname(String(config.path)) !== process.cwd()) continue;
     // eslint-disable-next-line no-restricted-properties -- Terraform runs with the same variables
-    keepRecordedBackend(folder, { type: "local", config }, dataFolder(process.env));
+    reconcileRecordedBackend(folder, { type: "local", config }, dataFolder(process.env));
   }
 }

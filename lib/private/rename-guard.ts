@@ -21,7 +21,7 @@ interface Entry {
   /** The line that preserves it: the texts before and after the deployed value. */
   readonly line: readonly [string, string];
   /** Otherwise the state follows a change. */
-  readonly isKept: boolean;
+  readonly isPreserved: boolean;
 }
 
 /** Terraform wraps all lines but the indented ones. */
@@ -41,18 +41,18 @@ const REFUSALS = {
 /**
  * Records the path of a construct, and refuses another one. A destroy passes.
  *
- * @param isKept false if another path does no harm at present
+ * @param isPreserved false if another path does no harm at present
  */
-export function keepPath(scope: IConstruct, keys: Keys, isKept = true): void {
+export function preservePath(scope: IConstruct, keys: Keys, isPreserved = true): void {
   // cdktf cannot write conditions in HCL. Such a program has no cluster to lose.
   if (isHcl(scope)) return;
   const line = [`ConstructPaths.keep(stack, ${JSON.stringify(pathInStack(scope))}, `, ");"] as const;
-  RenameGuard.of(scope).entries.push({ rule: "path", keys, value: deployedPathOf(scope), line, isKept });
+  RenameGuard.of(scope).entries.push({ rule: "path", keys, value: deployedPathOf(scope), line, isPreserved });
 }
 
 /** The same for a cluster or a network. The only one of its kind in a stack is recognized even if its name changes too. */
-export function keepPathOfNamed(scope: IConstruct, kind: string, name: string): void {
-  keepPath(scope, [kind, `${kind} ${name}`]);
+export function preservePathOfNamed(scope: IConstruct, kind: string, name: string): void {
+  preservePath(scope, [kind, `${kind} ${name}`]);
 }
 
 /** The keys of clusters on own hosts, and on AWS. */
@@ -62,17 +62,17 @@ const OTHER_KIND = { hosts: "cluster", cluster: "hosts" };
  * The same for a cluster that the stack creates. It also refuses a state in which that name belongs to the other kind of cluster: the key
  * of that kind is declared as empty, so it has a value only if an earlier deploy has recorded one.
  */
-export function keepCluster(scope: IConstruct, kind: keyof typeof OTHER_KIND, name: string): void {
-  keepPathOfNamed(scope, kind, name);
+export function preserveCluster(scope: IConstruct, kind: keyof typeof OTHER_KIND, name: string): void {
+  preservePathOfNamed(scope, kind, name);
   if (isHcl(scope)) return;
   const keys = [`${OTHER_KIND[kind]} ${name}`];
-  RenameGuard.of(scope).entries.push({ rule: "kind", keys, value: "", line: ["", ""], isKept: true });
+  RenameGuard.of(scope).entries.push({ rule: "kind", keys, value: "", line: ["", ""], isPreserved: true });
 }
 
 /** Records the name of an application that comes from its id, and refuses another one. */
-export function keepApplicationName(scope: IConstruct, keys: Keys, value: string): void {
+export function preserveApplicationName(scope: IConstruct, keys: Keys, value: string): void {
   const line = ["applicationName: ", `, // of ${pathInStack(scope)}`] as const;
-  RenameGuard.of(scope).entries.push({ rule: "name", keys, value, line, isKept: true });
+  RenameGuard.of(scope).entries.push({ rule: "name", keys, value, line, isPreserved: true });
 }
 
 /** One for each stack, at a path that no refactoring changes. Terraform keeps the old value of each ignored key, so a condition can read it. */
@@ -105,7 +105,7 @@ class RenameGuard extends TerraformData {
   }
 
   private table(): object[] {
-    return this.kept().map(([key, { rule, value, line }]) => {
+    return this.preserved().map(([key, { rule, value, line }]) => {
       const [before, after] = line.map(terraformLiteral);
       return { key, rule, value: terraformLiteral(value), before, after };
     });
@@ -113,8 +113,8 @@ class RenameGuard extends TerraformData {
 
   /** A construct that is still in the program may only have passed a key on to another one. */
   private checks(table: string): object {
-    const kept = this.kept();
-    const postcondition = [...new Set(kept.map(([, { rule }]) => rule))].map((rule) => {
+    const preserved = this.preserved();
+    const postcondition = [...new Set(preserved.map(([, { rule }]) => rule))].map((rule) => {
       const allowed = rule === "kind" ? '[""]' : `${table}[*].value`;
       const isMoved = `one.rule == "${rule}" && !contains(${allowed}, self.input[one.key])`;
       const moved = (result: string) => `[for one in ${table} : ${result} if ${isMoved}]`;
@@ -124,11 +124,13 @@ class RenameGuard extends TerraformData {
         error_message: `${REFUSALS[rule]}\n\${join("\\n", distinct(${moved(line)}))}`,
       };
     });
-    return kept.length === 0 ? {} : { ignore_changes: kept.map(([key]) => `input.${key}`), postcondition };
+    return preserved.length === 0
+      ? {}
+      : { ignore_changes: preserved.map(([key]) => `input.${key}`), postcondition };
   }
 
-  private kept(): [string, Entry][] {
-    return this.byKey().filter(([, { isKept }]) => isKept);
+  private preserved(): [string, Entry][] {
+    return this.byKey().filter(([, { isPreserved }]) => isPreserved);
   }
 
   private byKey(): [string, Entry][] {

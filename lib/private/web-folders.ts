@@ -186,10 +186,10 @@ function rootsIn(settings: string): Root[] {
 /** It follows `cd`, and skips the command that installs the server. */
 function rootsOfCommand(command: string, workdir: string): Root[] {
   let folder = workdir;
-  return command.split(/&&|;/).flatMap((step) => {
-    folder = posix.resolve(folder, /\bcd ([\w./-]+)\s*$/.exec(step)?.[1] ?? ".");
-    const [call, options = ""] = FILE_SERVER.exec(step) ?? [];
-    if (call === undefined || /\b(?:npm|yarn|pnpm) .*\b(?:i|install|add) /.test(step)) return [];
+  return command.split(/&&|;/).flatMap((part) => {
+    folder = posix.resolve(folder, /\bcd ([\w./-]+)\s*$/.exec(part)?.[1] ?? ".");
+    const [call, options = ""] = FILE_SERVER.exec(part) ?? [];
+    if (call === undefined || /\b(?:npm|yarn|pnpm) .*\b(?:i|install|add) /.test(part)) return [];
     const words = call.startsWith("http-server") ? options.replace(OTHER_OPTIONS, "") : options;
     return { root: posix.resolve(folder, FOLDER_OPTION.exec(words)?.[1] ?? ".") };
   });

@@ -114,12 +114,12 @@ export function validateServices(scope: Construct, services: Record<string, Sock
     );
   }
   const fixed = SOCK_SHOP_SERVICES.find(
-    (one) => (one.keepsData || one.onEveryAgent) && services[one.name]?.autoscaling,
+    (one) => (one.storesData || one.onEveryAgent) && services[one.name]?.autoscaling,
   );
   if (fixed !== undefined) {
     throw new ValidationError(
       scope,
-      `'services.${fixed.name}.autoscaling' must be left out, as that service ${fixed.keepsData ? "keeps data in its only replica" : "runs on every agent"}`,
+      `'services.${fixed.name}.autoscaling' must be left out, as that service ${fixed.storesData ? "keeps data in its only replica" : "runs on every agent"}`,
     );
   }
   const off = (name: string) => services[name]?.enabled === false;

@@ -19,7 +19,7 @@ export interface SockShopService extends Omit<MesosTaskProps, ChosenByShop> {
   /** Port with the metric `request_duration_seconds`, at `/metrics`. */
   readonly metricsPort?: number;
   /** Whether it has data of its own, which a second replica would not share. */
-  readonly keepsData?: true;
+  readonly storesData?: true;
   /** Folder in which it keeps data of customers. With a volume, that outlives the task. */
   readonly dataPath?: string;
   /** Whether a replica runs on every agent, so that its `hostPorts` answer at each of them. */
@@ -33,7 +33,7 @@ const JAVA_GRACE_SEC = 600;
 const QUEUE_GRACE_SEC = 120;
 
 /** For services that take up to 10 seconds to answer a health check while their database is away. */
-const PATIENCE = { timeoutSec: 15 };
+const LONG_TIMEOUT = { timeoutSec: 15 };
 
 /** Seconds that a database may take to shut down, because it still writes its data. */
 const DATABASE_GRACE_SEC = 15;
@@ -131,7 +131,7 @@ export const SOCK_SHOP_SERVICES: readonly SockShopService[] = [
     repository: "weaveworksdemos/carts",
     tag: "0.4.8",
     digest: "434d2f5a6e0e8beef1f253fe96f45b8437a703125fc003434c5282ecf8969a4f",
-    ...java([`--db=${host("carts-db")}`], PATIENCE),
+    ...java([`--db=${host("carts-db")}`], LONG_TIMEOUT),
     metricsPort: 80,
     links: [{ taskName: "carts-db", port: 27017, startAfter: true }],
   },
@@ -140,7 +140,7 @@ export const SOCK_SHOP_SERVICES: readonly SockShopService[] = [
     repository: "weaveworksdemos/orders",
     tag: "0.4.7",
     digest: "b622e40e83433baf6374f15e076b53893f79958640fc6667dff597622eff03b9",
-    ...java([`--db=${host("orders-db")}`, `--domain=${TASK_DOMAIN}`], PATIENCE),
+    ...java([`--db=${host("orders-db")}`, `--domain=${TASK_DOMAIN}`], LONG_TIMEOUT),
     metricsPort: 80,
     links: [
       { taskName: "orders-db", port: 27017, startAfter: true },
@@ -185,7 +185,7 @@ export const SOCK_SHOP_SERVICES: readonly SockShopService[] = [
     memoryMiB: 200,
     ports: [80],
     metricsPort: 80,
-    healthCheck: HealthCheck.http(80, "/health", PATIENCE),
+    healthCheck: HealthCheck.http(80, "/health", LONG_TIMEOUT),
     // It creates the unique index of customers only at its own start, and no longer starts once there are duplicates. The other services
     // need no restart when their database comes back empty: they have no index, and declare the queue with each new connection.
     links: [{ taskName: "user-db", port: 27017, startAfter: true, restartAfter: true }],
@@ -240,7 +240,7 @@ function java(options: readonly string[], check: HealthCheckOptions = {}) {
 function database(port: number) {
   return {
     ports: [port],
-    keepsData: true as const,
+    storesData: true as const,
     healthCheck: HealthCheck.tcp(port),
     killGraceSec: DATABASE_GRACE_SEC,
     updateStrategy: UpdateStrategy.STOP_FIRST,
@@ -251,7 +251,7 @@ function database(port: number) {
 export const SESSION_DB = "session-db";
 
 /** `session-db` for a volume. It drops the least recently used sessions in time, because a restart does not free its memory. */
-export function keepingSessions(redis: SockShopService, memoryMiB = redis.memoryMiB): SockShopService {
+export function storingSessions(redis: SockShopService, memoryMiB = redis.memoryMiB): SockShopService {
   const limit = ["--maxmemory", `${Math.ceil(memoryMiB / 2)}mb`, "--maxmemory-policy", "allkeys-lru"];
   return { ...redis, args: ["redis-server", "--dir", `${redis.dataPath}`, "--appendonly", "yes", ...limit] };
 }

@@ -4,7 +4,7 @@ import type { IMesosCluster } from "../workloads/i-mesos-cluster";
 import type { TaskRoute } from "../task/properties/task-route";
 import { validateKind } from "../private/property-kinds";
 import type { SockShopServiceOptions } from "./service-options";
-import { Launcher } from "../deployment/launcher";
+import { TaskRegistry } from "../deployment/task-registry";
 
 /** The service that gets the routes, and the one that they replace. */
 export const [FRONT_END, EDGE_ROUTER] = ["front-end", "edge-router"] as const;
@@ -32,10 +32,10 @@ export function shopRoutes(
   }
   if (typeof services[EDGE_ROUTER]?.enabled === "boolean") return undefined;
   if (!hasFrontEnd) return [];
-  return lacksRouters(Launcher.of(cluster)) ? undefined : [{}];
+  return lacksRouters(TaskRegistry.of(cluster)) ? undefined : [{}];
 }
 
 /** An imported cluster is known to lack them only if the same program creates it. */
-function lacksRouters(launcher: Launcher): boolean {
-  return launcher.isPlainMesos || [launcher, ...launcher.inOtherStacks].some((one) => one.lacksRouter);
+function lacksRouters(registry: TaskRegistry): boolean {
+  return registry.isPlainMesos || [registry, ...registry.inOtherStacks].some((one) => one.lacksRouter);
 }

@@ -3,7 +3,7 @@ import { ValidationError } from "../errors";
 import { HostCluster } from "../cluster/hosts/host-cluster";
 import type { IMesosCluster } from "../workloads/i-mesos-cluster";
 import { MesosCluster } from "../cluster/aws/mesos-cluster";
-import { Launcher } from "../deployment/launcher";
+import { TaskRegistry } from "../deployment/task-registry";
 import type { IVolume } from "../task/volumes/volume";
 import { SESSION_DB, SOCK_SHOP_SERVICES } from "./services";
 import type { SockShopServiceOptions } from "./service-options";
@@ -58,7 +58,7 @@ export function shopVolumes(
   // A default folder could tie logins to a second agent, or be lost where the given volume is not.
   const added = missing.filter((name) => isOwn && (name !== SESSION_DB || given["user-db"] === undefined));
   const lost = missing.filter((name) => !added.includes(name) && services[name]?.keepImageVolumes !== false);
-  if (lost.length > 0 && Launcher.of(cluster).isPlainMesos) {
+  if (lost.length > 0 && TaskRegistry.of(cluster).isPlainMesos) {
     throw new ValidationError(
       scope,
       `'cluster' must have volumes, got a plain Mesos, where each restart deletes the data of ${lost.join(", ")}; ` +

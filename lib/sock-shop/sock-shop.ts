@@ -12,11 +12,11 @@ import type { MonitoringOptions } from "../monitoring/monitoring-props";
 import { validateKind } from "../private/property-kinds";
 import { ownProps, checkedProps } from "../private/checked-props";
 import { SOCK_SHOP_CHARTS } from "./charts";
-import { imageName, keepingSessions, SESSION_DB, SOCK_SHOP_SERVICES, type SockShopService } from "./services";
+import { imageName, storingSessions, SESSION_DB, SOCK_SHOP_SERVICES, type SockShopService } from "./services";
 import { type SockShopServiceOptions, validateServices } from "./service-options";
 import { EDGE_ROUTER, FRONT_END, shopRoutes } from "./shop-routes";
 import { shopVolumes } from "./shop-volumes";
-import { Launcher } from "../deployment/launcher";
+import { TaskRegistry } from "../deployment/task-registry";
 import { validateWholeNumber } from "../private/value-checks";
 import { validateRegistry } from "../private/docker-image";
 
@@ -162,7 +162,7 @@ export class SockShop extends Construct {
     validateKind(this, `services.${name}.links`, options.links, { kind: "objects" });
     const volume = shop.volumes?.[name];
     const routes = name === FRONT_END ? shop.routes : undefined;
-    const { policies, servedPorts } = Launcher.of(shop.cluster);
+    const { policies, servedPorts } = TaskRegistry.of(shop.cluster);
     // The demo shop has no settings for single services.
     const alternative = "set protection to report";
     policies.setOrigin(name, { place: `services["${name}"] of the SockShop`, alternative });
@@ -195,7 +195,7 @@ export class SockShop extends Construct {
 /** A service with the settings that depend on the shop's volumes. */
 function adapted(service: SockShopService, { volumes, services }: SockShopProps): SockShopService {
   if (service.name !== SESSION_DB || volumes?.[SESSION_DB] === undefined) return service;
-  return keepingSessions(service, given(services?.[SESSION_DB] ?? {}).memoryMiB);
+  return storingSessions(service, given(services?.[SESSION_DB] ?? {}).memoryMiB);
 }
 
 /** The options that have a value. The others must not replace those of the service. */
@@ -207,7 +207,7 @@ function given(options: SockShopServiceOptions): SockShopServiceOptions {
 
 /** Otherwise each service would be refused on its own. */
 function refuseTooManyReplicas(scope: Construct, { cluster, copies = 1 }: SockShopProps): void {
-  const { agentCount = Infinity } = Launcher.of(cluster);
+  const { agentCount = Infinity } = TaskRegistry.of(cluster);
   if (copies === 1 || copies <= agentCount) return;
   throw new ValidationError(
     scope,
@@ -217,11 +217,11 @@ function refuseTooManyReplicas(scope: Construct, { cluster, copies = 1 }: SockSh
 }
 
 function replicasOf(
-  { onEveryAgent, keepsData }: SockShopService,
+  { onEveryAgent, storesData }: SockShopService,
   { cluster, copies = 1 }: SockShopProps,
 ): { readonly replicas?: number; readonly spread?: boolean } {
-  if (onEveryAgent) return { replicas: Launcher.of(cluster).agentCount ?? 1 };
-  return keepsData || copies === 1 ? {} : { replicas: copies, spread: true };
+  if (onEveryAgent) return { replicas: TaskRegistry.of(cluster).agentCount ?? 1 };
+  return storesData || copies === 1 ? {} : { replicas: copies, spread: true };
 }
 
 function pascalCase(name: string): string {

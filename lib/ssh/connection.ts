@@ -13,7 +13,7 @@ import { otherKeyFiles } from "./host-logins";
 import type { MesosHost } from "./mesos-host";
 import { agentIdentity, needsAgent, privateKey } from "./private-key";
 import type { ResolvedSshAccess } from "./ssh-access";
-import { localStep, stepAccess } from "./provisioner";
+import { localProvisioner, provisionerAccess } from "./provisioner";
 
 /** Directory on a launcher, below the home directory of the SSH user, where uploads arrive. */
 export const UPLOADS = ".cdktf-mesos";
@@ -30,7 +30,7 @@ export const REMOVE_OLD_SCRIPTS = "find . -maxdepth 1 -name '.cdktf-mesos-*.sh' 
  * It must have no secrets. Its commands are single lines of sh, and the first failure ends it. They must be safe to repeat, and to go on after
  * Ctrl-C, because they have no terminal.
  */
-export interface SharedStep {
+export interface SharedProvisioner {
   readonly type: "shared";
   readonly before?: readonly string[];
   /** Files and folders in the stack's folder, with destinations below `UPLOADS`. */
@@ -39,7 +39,8 @@ export interface SharedStep {
 }
 
 /** A provisioner on a machine. */
-export type NodeStep = FileProvisioner | LocalExecProvisioner | RemoteExecProvisioner | SharedStep;
+export type MachineProvisioner =
+  FileProvisioner | LocalExecProvisioner | RemoteExecProvisioner | SharedProvisioner;
 
 /** Commands that create a folder below `UPLOADS`, in place of an earlier upload. */
 export function emptyFolder(folder: string): string[] {
@@ -50,8 +51,8 @@ export function emptyFolder(folder: string): string[] {
 export function uploadDirectory(
   source: string,
   folder: string,
-  { files = [], after }: Pick<SharedStep, "files" | "after"> = {},
-): SharedStep {
+  { files = [], after }: Pick<SharedProvisioner, "files" | "after"> = {},
+): SharedProvisioner {
   return {
     type: "shared",
     before: emptyFolder(folder),
@@ -118,12 +119,12 @@ export function onNode(
   scope: Construct,
   access: ResolvedSshAccess,
   machine: MesosHost,
-  steps: readonly NodeStep[],
+  provisioners: readonly MachineProvisioner[],
 ): (FileProvisioner | LocalExecProvisioner | RemoteExecProvisioner)[] {
   const connection = sshConnection(access, machine);
-  const shared = ({ before = [], files = [], after = [] }: SharedStep) =>
-    localStep(scope, "on-node", {
-      access: stepAccess(access, [machine]),
+  const shared = ({ before = [], files = [], after = [] }: SharedProvisioner) =>
+    localProvisioner(scope, "on-node", {
+      access: provisionerAccess(access, [machine]),
       before,
       files: files.map(({ source, destination }) => ({
         source,
@@ -134,13 +135,13 @@ export function onNode(
   const otherKeys = otherKeyFiles(access);
   return [
     // It records them if none are known.
-    localStep(scope, "check-host-keys", {
-      access: stepAccess(access, [machine]),
+    localProvisioner(scope, "check-host-keys", {
+      access: provisionerAccess(access, [machine]),
       ...(otherKeys.length > 0 && { otherKeys }),
     }),
-    ...steps.map((step) => {
-      if (step.type === "shared") return shared(step);
-      return step.type === "local-exec" ? step : { ...step, connection };
+    ...provisioners.map((provisioner) => {
+      if (provisioner.type === "shared") return shared(provisioner);
+      return provisioner.type === "local-exec" ? provisioner : { ...provisioner, connection };
     }),
   ];
 }

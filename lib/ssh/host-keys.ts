@@ -1,6 +1,6 @@
 import { Fn, Token } from "cdktf";
 import { HOST_KEYS_FOLDER } from "../contracts/file-paths";
-import { hasOwnLogin, type MesosHost, nameOf, recordName } from "./mesos-host";
+import { hasOwnLogin, type MesosHost, machineName, recordName } from "./mesos-host";
 import type { ResolvedSshAccess } from "./ssh-access";
 
 /** A public key without a known private key: its 32 bytes are the SHA-256 of "nobody". Hosts have no keys of this type. */
@@ -13,7 +13,8 @@ const KEY = "[a-z][a-z0-9@.-]+ AAAA[0-9A-Za-z+/=]+";
 
 /** List of machines as states keep it, for `storedMachines`. */
 export function machineList(machines: readonly MesosHost[]): string {
-  const own = (machine: MesosHost) => (hasOwnLogin(machine) ? `/${nameOf(machine)}/${login(machine)}` : "");
+  const own = (machine: MesosHost) =>
+    hasOwnLogin(machine) ? `/${machineName(machine)}/${login(machine)}` : "";
   return machines.map((machine) => `${machine.host}/${recordName(machine)}${own(machine)}`).join(" ");
 }
 

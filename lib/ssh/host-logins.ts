@@ -1,7 +1,7 @@
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { validateKind } from "../private/property-kinds";
-import { type MesosHost, nameOf } from "./mesos-host";
+import { type MesosHost, machineName } from "./mesos-host";
 import { type ResolvedSshAccess, validateKeyFile, validatePort, validateUser } from "./ssh-access";
 import { shown, validateLiteral } from "../private/value-checks";
 
@@ -20,7 +20,7 @@ export function validateLogins(
   for (const [property, hosts] of Object.entries(lists)) {
     for (const machine of hosts) {
       validateLogin(scope, property, machine);
-      const [name, place] = [nameOf(machine), `${machine.host} ${machine.port ?? ssh.port}`];
+      const [name, place] = [machineName(machine), `${machine.host} ${machine.port ?? ssh.port}`];
       if (places.has(place)) {
         throw new ValidationError(
           scope,

@@ -2,15 +2,15 @@
 import type { LocalExecProvisioner } from "cdktf";
 import type { Construct } from "constructs";
 import type { DownloadRoute } from "../contracts/artifact-route";
-import type { StepInputs } from "../contracts/provisioner-inputs";
+import type { ProvisionerInputs } from "../contracts/provisioner-inputs";
 import { NODE_JS_DOWNLOADS } from "../machine/artifacts";
 import type { MesosHost } from "./mesos-host";
 import type { ResolvedSshAccess } from "./ssh-access";
-import { localStep, stepAccess } from "./provisioner";
+import { localProvisioner, provisionerAccess } from "./provisioner";
 import { artifactRoutes, mirrored, type NodeArtifacts } from "../machine/setup/machine-artifacts";
 
 /** The sources of Node for some machines. */
-export type NodeJsSources = Omit<StepInputs["install-node-js"], "access">;
+export type NodeJsSources = Omit<ProvisionerInputs["install-node-js"], "access">;
 
 /** The downloads of Node for the machines that we set up. */
 export function nodeJsDownloads(
@@ -36,5 +36,8 @@ export function installNodeJs(
   machines: () => readonly MesosHost[],
   sources: NodeJsSources,
 ): LocalExecProvisioner {
-  return localStep(scope, "install-node-js", () => ({ access: stepAccess(ssh, machines()), ...sources }));
+  return localProvisioner(scope, "install-node-js", () => ({
+    access: provisionerAccess(ssh, machines()),
+    ...sources,
+  }));
 }

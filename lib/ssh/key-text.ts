@@ -44,9 +44,9 @@ export function keyText(scope: Construct, check: TerraformData): string {
  * @param record address of the resource `KeyLayout`
  */
 export function inLayout(text: string, record: string): string {
-  const kept = `${record}.output`;
+  const stored = `${record}.output`;
   const whole = `[for text in [${text}] : text if can(${keyIn("text")})][0]`;
-  return `(${kept} == null ? ${whole} : ${composed(text, kept)})`;
+  return `(${stored} == null ? ${whole} : ${composed(text, stored)})`;
 }
 
 /** Expression for the layout of a file; null if its whole text counts. */
@@ -65,7 +65,7 @@ function layout(text: string): string {
 }
 
 /** Expression for the key in a text, written in a layout. The text and the layout are given as expressions too. */
-function composed(text: string, kept: string): string {
+function composed(text: string, stored: string): string {
   const start = "sum(concat([0], slice(lengths, 0, index)))";
   const lines = `[for index, size in lengths : join("", [blanks[index + 1], substr(base64, ${start}, size)])]`;
   const last = "length(lengths)";
@@ -73,8 +73,8 @@ function composed(text: string, kept: string): string {
   const names = {
     parts: partsOf(text),
     base64: 'join("", slice(parts, 1, length(parts) - 1))',
-    blanks: `split("|", ${kept}.blanks)`,
-    lengths: `[for size in split(" ", ${kept}.lengths) : tonumber(size)]`,
+    blanks: `split("|", ${stored}.blanks)`,
+    lengths: `[for size in split(" ", ${stored}.lengths) : tonumber(size)]`,
   };
   return Object.entries(names).reduceRight(
     (inner, [name, value]) => `[for ${name} in [${value}] : ${inner}][0]`,

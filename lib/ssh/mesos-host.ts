@@ -41,13 +41,13 @@ export interface MesosHost {
 }
 
 /** Name of a machine, which stays when its address changes. */
-export function nameOf({ host, name = host }: MesosHost): string {
+export function machineName({ host, name = host }: MesosHost): string {
   return name;
 }
 
 /** Id of a machine, which changes when it is replaced. */
 export function instanceIdOf(machine: MesosHost): string {
-  return machine.instanceId ?? nameOf(machine);
+  return machine.instanceId ?? machineName(machine);
 }
 
 /** Whether a machine has a name, port, user or key of its own. */

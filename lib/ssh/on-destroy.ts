@@ -22,8 +22,8 @@ export interface OnDestroyProps {
   readonly ssh: ResolvedSshAccess;
   /** Directory on the machines with the scripts to run there, in its folder `bin`. */
   readonly root: string;
-  /** `localStep`s with `storedAccess` and `stored` in their input. */
-  readonly steps: readonly LocalExecProvisioner[];
+  /** `localProvisioner`s with `storedAccess` and `stored` in their input. */
+  readonly destroyProvisioners: readonly LocalExecProvisioner[];
   /** More values that the provisioners can read by `stored`. */
   readonly own?: Record<string, string>;
   /** A changed value runs the provisioners too. */
@@ -55,13 +55,13 @@ export function onDestroy(scope: Construct, id: string, props: OnDestroyProps): 
       root: props.root,
     },
     dependsOn: [...(props.dependsOn ?? [])],
-    provisioners: props.forget ? undefined : [...before, ...props.steps.map(atDestroy)],
+    provisioners: props.forget ? undefined : [...before, ...props.destroyProvisioners.map(atDestroy)],
   });
 }
 
 /** Makes a provisioner run when its resource is destroyed. */
-export function atDestroy(step: LocalExecProvisioner): LocalExecProvisioner {
-  return { ...step, when: "destroy" };
+export function atDestroy(provisioner: LocalExecProvisioner): LocalExecProvisioner {
+  return { ...provisioner, when: "destroy" };
 }
 
 /** A value in the input of such a resource: `root`, or one of `own`. */

@@ -12,7 +12,7 @@ import { PUBLIC_KEYS_FOLDER } from "../contracts/file-paths";
 import { givenDependencies } from "../private/own-dependencies";
 import { TerraformData } from "../private/terraform-data";
 import { withMetadata } from "../private/with-metadata";
-import { localStep } from "./provisioner";
+import { localProvisioner } from "./provisioner";
 
 /**
  * Pattern of a private key without a passphrase, in PEM or OpenSSH form, with any blanks and line ends. In OpenSSH's form, such a key
@@ -87,7 +87,7 @@ export function checkPrivateKey(
     input: file,
     dependsOn: dependsOn && givenDependencies(scope, dependsOn),
     triggersReplace: { private_key_file: file, other_key_files: list },
-    provisioners: [localStep(scope, "check-private-key", { file, others })],
+    provisioners: [localProvisioner(scope, "check-private-key", { file, others })],
   });
   return withMetadata(check, () => ({ keyFiles: [file, ...others] }));
 }

@@ -14,7 +14,7 @@ const ID = "MesosLocalScripts";
 const stacksWithCopy = new WeakSet<TerraformStack>();
 
 /** Path of the provisioners' bundle in the folder of the stack, which has one copy of it. */
-export function stepProgram(scope: Construct): string {
+export function provisionerProgram(scope: Construct): string {
   const stack = TerraformStack.of(scope);
   const files = childOf(stack, ID, () => addFiles(stack));
   return `${files.path}/steps/main.js`;

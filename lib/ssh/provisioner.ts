@@ -1,9 +1,9 @@
 import { Fn, Lazy, type LocalExecProvisioner, Token } from "cdktf";
 import type { Construct } from "constructs";
 import type { DeclaredAccess, MachineAccess } from "../contracts/provisioner-access";
-import { type JsonTemplate, stepEnvironment } from "../contracts/provisioner-format";
-import type { StepInputs, StepName } from "../contracts/provisioner-inputs";
-import { stepProgram } from "./provisioner-files";
+import { type JsonTemplate, provisionerEnvironment } from "../contracts/provisioner-format";
+import type { ProvisionerInputs, ProvisionerName } from "../contracts/provisioner-inputs";
+import { provisionerProgram } from "./provisioner-files";
 import { type MesosHost, recordName } from "./mesos-host";
 import type { ResolvedSshAccess } from "./ssh-access";
 
@@ -15,16 +15,16 @@ const NODE = "TERRAFORM_PID=$PPID NODE_OPTIONS= NODE_EXTRA_CA_CERTS= node";
  *
  * @param input may have tokens in any value. Its texts are templates, as everywhere in cdktf. A function is called at synth
  */
-export function localStep<Name extends StepName>(
+export function localProvisioner<Name extends ProvisionerName>(
   scope: Construct,
   name: Name,
-  input: StepInputs[Name] | (() => StepInputs[Name]),
+  input: ProvisionerInputs[Name] | (() => ProvisionerInputs[Name]),
 ): LocalExecProvisioner {
-  const environment = (known: unknown) => stepEnvironment({ name, input: withTemplates(known) });
+  const environment = (known: unknown) => provisionerEnvironment({ name, input: withTemplates(known) });
   return {
     type: "local-exec",
     // Terraform's error quotes the command, but not the interpreter.
-    interpreter: ["/bin/sh", "-c", `${NODE} "$0" "$1"`, `\${path.module}/${stepProgram(scope)}`],
+    interpreter: ["/bin/sh", "-c", `${NODE} "$0" "$1"`, `\${path.module}/${provisionerProgram(scope)}`],
     command: name,
     environment:
       typeof input === "function"
@@ -34,7 +34,7 @@ export function localStep<Name extends StepName>(
 }
 
 /** The input with which a provisioner logs in to machines during a deploy. */
-export function stepAccess(ssh: ResolvedSshAccess, machines: readonly MesosHost[]): DeclaredAccess {
+export function provisionerAccess(ssh: ResolvedSshAccess, machines: readonly MesosHost[]): DeclaredAccess {
   const { bastionHost: host, bastionUser: user, bastionPrivateKeyFile: keyFile } = ssh;
   return {
     machines: machines.map(machineAccess),
@@ -54,7 +54,7 @@ export function machineAccess(machine: MesosHost): MachineAccess {
 }
 
 /** A condition in Terraform's language, as a value in the input of a provisioner. */
-export function stepCondition(expression: string): boolean {
+export function provisionerCondition(expression: string): boolean {
   return { $json: `\${${expression}}` } satisfies JsonTemplate as unknown as boolean;
 }
 

@@ -22,11 +22,11 @@ export interface IMesosCluster extends IConstruct {
    *
    * @internal
    */
-  readonly _launcher: ClusterLauncher;
+  readonly _registry: ClusterRegistry;
 }
 
 /** The part of a `TaskRegistry` that checks and completes the properties of a task. `TaskRegistry.of` returns all of it. */
-export interface ClusterLauncher {
+export interface ClusterRegistry {
   readonly isPlainMesos: boolean;
   readonly protection: Protection;
   readonly fixedAddresses: boolean;

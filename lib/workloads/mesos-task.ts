@@ -5,9 +5,9 @@ import type { TaskSpec } from "../contracts/task-spec";
 import { othersBeside } from "../private/environments";
 import { checkedProps } from "../private/checked-props";
 import { withMetadata } from "../private/with-metadata";
-import { localStep } from "../ssh/provisioner";
+import { localProvisioner } from "../ssh/provisioner";
 import { ApplicationUpdate } from "../deployment/application-update";
-import { generationTrigger, installOnLaunchers, KEEP_GENERATION } from "../deployment/installation";
+import { generationTrigger, installOnLaunchers, PRESERVE_GENERATION } from "../deployment/installation";
 import { launcherTriggers } from "../deployment/launcher-access";
 import { withMounts } from "../task/definition/mount-info";
 import { markedSpec, withLazyTexts } from "../task/definition/spec-record";
@@ -21,13 +21,13 @@ import { linkTo, type TaskLink, type TaskLinkOptions } from "../task/properties/
 import type { MesosTaskProps } from "../task/properties/mesos-task-props";
 import { listenedPorts } from "../task/properties/published-port";
 import type { CompleteTask } from "../task/properties/task-rules";
-import { taskSpec } from "../task/properties/resolve-task";
+import { resolveTask } from "../task/properties/resolve-task";
 import { withImageVolumes } from "./image-volumes/task-store";
 import { mountedUploads } from "../task/volumes/uploads/upload-users";
 import { connectTask, declareTask, updateTask, versionTriggers } from "../deployment/task-registration";
 import { allowTo } from "../deployment/connections";
 import { withOwnNames } from "../task/properties/environment-rules";
-import { Launcher } from "../deployment/launcher";
+import { TaskRegistry } from "../deployment/task-registry";
 import { HealthCheck } from "../task/properties/health-check";
 import { UpdateStrategy } from "../task/properties/update-strategy";
 import { withSecretHashes } from "../deployment/terraform-secrets";
@@ -62,42 +62,42 @@ export class MesosTask extends Construct {
   constructor(scope: Construct, id: string, props: MesosTaskProps) {
     super(scope, id);
     props = withOwnNames(this, checkedProps(this, "MesosTaskProps", props));
-    const spec = completed(this, props);
-    warnOfLittleMemory(this, spec);
-    const launcher = Launcher.of(props.cluster);
-    [this.#props, this.#task, this.#spec] = [props, spec, specOf(this, spec)];
+    const task = completed(this, props);
+    warnOfLittleMemory(this, task);
+    const registry = TaskRegistry.of(props.cluster);
+    [this.#props, this.#task, this.#spec] = [props, task, specOf(this, task)];
     this.taskName = props.taskName;
     this.hostName = `${props.taskName}.${TASK_DOMAIN}`;
-    this._image = spec.image;
-    this.#listens = listenedPorts(spec);
-    this._sites = sitesOf(spec);
+    this._image = task.image;
+    this.#listens = listenedPorts(task);
+    this._sites = sitesOf(task);
 
     const resource = new NullResource(this, "Resource", {
       triggers: {
-        ...versionTriggers(this, spec, this.#spec),
-        ...launcherTriggers(launcher),
+        ...versionTriggers(this, task, this.#spec),
+        ...launcherTriggers(registry),
         ...generationTrigger(),
-        ...volumeTriggers(spec),
+        ...volumeTriggers(task),
       },
-      lifecycle: KEEP_GENERATION,
-      dependsOn: declareTask(this, spec),
-      provisioners: installation(this, props, spec, this.#spec),
+      lifecycle: PRESERVE_GENERATION,
+      dependsOn: declareTask(this, task),
+      provisioners: installation(this, props, task, this.#spec),
     });
     withMetadata(resource, () => ({
       installs: {
-        name: spec.taskName,
+        name: task.taskName,
         isJob: false,
         spec: markedSpec(withLazyTexts(this, this.#spec)).json,
-        amendment: launcher.amendments.of(spec.taskName),
-        startTimeoutSec: Token.isUnresolved(spec.startTimeoutSec) ? undefined : spec.startTimeoutSec,
+        amendment: registry.amendments.of(task.taskName),
+        startTimeoutSec: Token.isUnresolved(task.startTimeoutSec) ? undefined : task.startTimeoutSec,
         isOfWholeUpdate: ApplicationUpdate.of(this) !== undefined,
       },
     }));
-    connectTask(this, spec, this.#spec, { installed: resource, version: resource, done: resource });
+    connectTask(this, task, this.#spec, { installed: resource, version: resource, done: resource });
     // An application decides that for its services.
-    if (ApplicationUpdate.of(this) === undefined) launcher.amendments.allowMoves(spec.taskName);
-    ApplicationUpdate.of(this)?.addService(spec.taskName, resource);
-    launcher.folderImages?.order(spec.image, resource, "services");
+    if (ApplicationUpdate.of(this) === undefined) registry.amendments.allowMoves(task.taskName);
+    ApplicationUpdate.of(this)?.addService(task.taskName, resource);
+    registry.folderImages?.order(task.image, resource, "services");
   }
 
   /**
@@ -110,7 +110,7 @@ export class MesosTask extends Construct {
    * @throws ValidationError if the task has no such route
    */
   public get url(): string {
-    return firstUrl(this, this._sites, () => Launcher.of(this.#task.cluster).entrance());
+    return firstUrl(this, this._sites, () => TaskRegistry.of(this.#task.cluster).entrance());
   }
 
   /**
@@ -177,16 +177,16 @@ export class MesosTask extends Construct {
 }
 
 function completed(scope: Construct, props: MesosTaskProps): CompleteTask {
-  const spec = withMounts(
+  const task = withMounts(
     scope,
-    taskSpec(scope, props, (task) => withImageVolumes(scope, task, props)),
+    resolveTask(scope, props, (task) => withImageVolumes(scope, task, props)),
   );
   const isOfCompose = ApplicationUpdate.of(scope) !== undefined;
-  return withHarmlessCheck(spec, props, isOfCompose);
+  return withHarmlessCheck(task, props, isOfCompose);
 }
 
 function specOf(scope: Construct, task: CompleteTask): TaskSpec {
-  const { followed, exposure } = Launcher.of(task.cluster);
+  const { followed, exposure } = TaskRegistry.of(task.cluster);
   const context = { ...exposure.routingFor(task.taskName), environments: othersBeside(scope) };
   const spec = serviceSpec(followed.withVersions(scope, task), context);
   return withSecretHashes(scope, task, spec);
@@ -195,20 +195,24 @@ function specOf(scope: Construct, task: CompleteTask): TaskSpec {
 function installation(
   scope: Construct,
   props: MesosTaskProps,
-  spec: CompleteTask,
-  declared: TaskSpec,
+  task: CompleteTask,
+  renderedSpec: TaskSpec,
 ): ReturnType<typeof installOnLaunchers> {
-  const { cluster, taskName, startTimeoutSec, archive } = spec;
-  const secrets = { ...spec.secrets, ...routeSecrets(spec) };
+  const { cluster, taskName, startTimeoutSec, archive } = task;
+  const secrets = { ...task.secrets, ...routeSecrets(task) };
   const whole = ApplicationUpdate.of(scope);
   const own = {
     limitSec: startTimeoutSec,
     givesUp: whole?.givesUp(taskName) ?? props.startTimeoutSec === undefined,
-    uploads: mountedUploads(spec),
+    uploads: mountedUploads(task),
   };
-  const uploads = { secrets, archive, spec: declared };
-  return installOnLaunchers(scope, Launcher.of(cluster), taskName, uploads, (input) =>
-    localStep(scope, "install-service", () => ({ ...input, ...own, application: whole?.stepOf(spec) })),
+  const uploads = { secrets, archive, spec: renderedSpec };
+  return installOnLaunchers(scope, TaskRegistry.of(cluster), taskName, uploads, (input) =>
+    localProvisioner(scope, "install-service", () => ({
+      ...input,
+      ...own,
+      application: whole?.inputFor(task),
+    })),
   );
 }
 

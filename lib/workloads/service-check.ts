@@ -2,7 +2,7 @@ import { Construct } from "constructs";
 
 import { checkedProps } from "../private/checked-props";
 import type { IMesosCluster } from "./i-mesos-cluster";
-import { Launcher } from "../deployment/launcher";
+import { TaskRegistry } from "../deployment/task-registry";
 import { RawBlock } from "../private/raw-block";
 import { validateForm } from "../private/value-checks";
 
@@ -50,7 +50,7 @@ export class ServiceCheck extends Construct {
       /^https?:\/\/[^\s"\\$%]+$/,
       "a URL that begins with http:// or https://",
     );
-    const services = () => Launcher.of(cluster).tasks.specs.map(({ taskName }) => taskName);
+    const services = () => TaskRegistry.of(cluster).tasks.specs.map(({ taskName }) => taskName);
     new RawBlock(this, "Block", (name) => ({ check: { [name]: checkOf(name, services(), address) } }));
   }
 }

@@ -9,14 +9,14 @@ import type { Context } from "./commands/command";
 import { START_SEC } from "./commands/install/install-launcher";
 import { runCommand } from "./commands/run-command";
 import { startLauncher } from "./daemon/start";
-import { answersWithin, serveCommands, socketClient } from "./system/control-socket";
+import { respondsWithin, serveCommands, socketClient } from "./system/control-socket";
 import { nodeHost, reserveOf } from "./system/node-host";
 import { feedSession, hostSessions } from "./system/sessions";
 
 async function serve(paths: Paths): Promise<void> {
   const log = (line: string) => void process.stderr.write(`${line}\n`);
-  const host = await nodeHost(paths, log, (word) =>
-    log(`etc/periods: ignoring ${JSON.stringify(word)}; write a known name and seconds, like TICK_SEC=5`),
+  const host = await nodeHost(paths, log, (token) =>
+    log(`etc/periods: ignoring ${JSON.stringify(token)}; write a known name and seconds, like TICK_SEC=5`),
   );
   refill(reserveOf(paths));
   const launcher = startLauncher(host);
@@ -65,7 +65,7 @@ async function main([name = "", ...args]: string[]): Promise<void> {
   // A command keeps running when the client that started it is gone.
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => undefined);
   if (name === "serve") return serve(paths);
-  if (name === "ping") process.exit((await answersWithin(await contextOf(name, paths), START_SEC)) ? 0 : 1);
+  if (name === "ping") process.exit((await respondsWithin(await contextOf(name, paths), START_SEC)) ? 0 : 1);
   if (name === "api" && args.length === 0) return exit(await api(paths));
   const command = name === "api" ? oneRequest : COMMANDS[name];
   if (command === undefined) throw new Error(`the launcher has no command '${name}'`);

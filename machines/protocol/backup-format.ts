@@ -1,6 +1,6 @@
 /** Defines a whole backup, and the order of backups, for the command `backup` and for the job of a `VolumeBackup`. */
 
-import { type Pin, pinWord } from "./pin-format";
+import { type Pin, pinToken } from "./pin-format";
 
 /** The script `volume-data` appends this to the tar archive of a backup, once it has checked that the copy is complete and of one moment. */
 export const SEAL = "cdktf-mesos: end of backup\n";
@@ -49,13 +49,15 @@ export const IMAGE_TAGS_VARIABLE = "CDKTF_MESOS_IMAGE_TAGS";
 
 /** The tags that record the digests of services and jobs in a backup. The masters' own record may be lost with the data. */
 export function imageTags(pins: readonly (Pin & { readonly name: string })[]): string[] {
-  return pins.flatMap(({ name, tag, digest }) => (digest ? `image:${name}=${pinWord({ tag, digest })}` : []));
+  return pins.flatMap(({ name, tag, digest }) =>
+    digest ? `image:${name}=${pinToken({ tag, digest })}` : [],
+  );
 }
 
 /** The pins in those tags, as tokens by the names of their tasks. */
 export function pinsIn({ tags = [] }: Pick<StoredBackup, "tags">): Map<string, string> {
   const found = tags.map((tag) => /^image:([\w.-]+)=([\w.:]+)$/.exec(tag)).filter((match) => match !== null);
-  return new Map(found.map(([, name = "", word = ""]) => [name, word]));
+  return new Map(found.map(([, name = "", token = ""]) => [name, token]));
 }
 
 /** Whether a backup was made by a computer whose clock was ahead. @param now in milliseconds since 1970 */

@@ -2,7 +2,7 @@
 import {
   type Database,
   type DataFolder,
-  nameOf,
+  dataFolderName,
   overlaps,
   ownerOf,
   type ServiceData,
@@ -58,7 +58,7 @@ export function refuseVersions(changes: readonly VersionChange[]): void {
   const lines = changes.filter(isRefused).flatMap((change) => {
     const { service, from, to, folder } = change;
     return [
-      `${service.task} would run ${titleOf(to)} on ${nameOf(folder)}, which has the data of ${titleOf(from)}. It cannot read that data.`,
+      `${service.task} would run ${titleOf(to)} on ${dataFolderName(folder)}, which has the data of ${titleOf(from)}. It cannot read that data.`,
       `To keep version ${from.version}, name it in the image's tag. To change the version, dump and load the data: see ${UPGRADE_PAGE}`,
       `If ${titleOf(from)} has never started there, or you have converted, restored or deleted that data since, add this to ${ownerOf(service)}. It deletes nothing:`,
       `  abandonedData: [${JSON.stringify(consentFor(change))}]`,
@@ -76,12 +76,12 @@ export function versionWarnings(changes: readonly VersionChange[]): string[] {
         to.program === POSTGRESQL && !to.isConverter
           ? `another major version cannot read that data, so name ${from.version} in the image's tag`
           : "it may refuse that data, or convert it with no way back, so make a backup first";
-      return `${service.task} gets ${titleOf(to)}, and ${nameOf(folder)} has the data of ${titleOf(from)}; ${risk}`;
+      return `${service.task} gets ${titleOf(to)}, and ${dataFolderName(folder)} has the data of ${titleOf(from)}; ${risk}`;
     });
 }
 
 function consentFor({ from, folder }: VersionChange): string {
-  return `${titleOf(from)} in ${nameOf(folder)}`;
+  return `${titleOf(from)} in ${dataFolderName(folder)}`;
 }
 
 function titleOf({ program, version }: Database): string {

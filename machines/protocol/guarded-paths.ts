@@ -63,7 +63,7 @@ export function disguisePatterns(route: GuardedRoute): string[] {
 function readings(path: string): string {
   const segments = literal(path).match(/[^/]+/g) ?? [];
   if (segments.length === 0) return "";
-  const steps = segments.map((segment) => `${SLASH}+${segment}`);
-  const someSteps = steps.slice(0, -1).reduceRight((rest, step) => `(?:${step}${rest})?`, "");
-  return String.raw`(?:${steps.join("")}|${someSteps}${SLASH}*;[\s\S]*${SLASH}${segments.at(-1)})`;
+  const patterns = segments.map((segment) => `${SLASH}+${segment}`);
+  const somePatterns = patterns.slice(0, -1).reduceRight((rest, pattern) => `(?:${pattern}${rest})?`, "");
+  return String.raw`(?:${patterns.join("")}|${somePatterns}${SLASH}*;[\s\S]*${SLASH}${segments.at(-1)})`;
 }

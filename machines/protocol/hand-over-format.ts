@@ -14,7 +14,7 @@ export interface HandOver {
   readonly name: string;
   /** The hash of the job, or of the service's first replica. */
   readonly hash: string;
-  /** The digest of its tag, as from `pinWord`. */
+  /** The digest of its tag, as from `pinToken`. */
   readonly pin?: string;
   /** Only present if it is stopped: since when, in seconds since 1970. Stored records have this name for `stoppedAt`. */
   readonly pausedAt?: number;

@@ -27,13 +27,13 @@ export interface Pin {
 }
 
 /** A pin as a token that needs no quotes. One with a digest sorts after one without. */
-export function pinWord({ tag, digest, isPulled }: Pin): string {
+export function pinToken({ tag, digest, isPulled }: Pin): string {
   return `${tagKey(tag)}.${digest === undefined ? "none" : `${isPulled ? "pulled" : "ran"}.${digest}`}`;
 }
 
 /** Reads such a token; undefined if it is damaged, or about another tag. */
-export function parsePin(word: string, tag: string): Pin | undefined {
-  const [, key, kind, digest] = /^(\w+)\.(?:none|(pulled|ran)\.(sha256:[0-9a-f]{64}))$/.exec(word) ?? [];
+export function parsePin(token: string, tag: string): Pin | undefined {
+  const [, key, kind, digest] = /^(\w+)\.(?:none|(pulled|ran)\.(sha256:[0-9a-f]{64}))$/.exec(token) ?? [];
   return key === tagKey(tag) ? { tag, digest, isPulled: kind === "pulled" } : undefined;
 }
 

@@ -14,7 +14,7 @@ export function isSuccessLine(line: string): boolean {
 }
 
 /** A provisioner's progress report for our command. */
-export interface StepEvent {
+export interface ProvisionerEvent {
   /** Lines for people. Programs must not read them. */
   readonly text?: string;
   /** Whether the text matters only in a full log, or after a failure. */
@@ -33,7 +33,7 @@ export interface StepEvent {
   readonly lacksRoom?: boolean;
   /** A host name that has no certificate yet. */
   readonly uncertified?: { readonly host: string; readonly reason: string };
-  readonly failure?: StepFailure;
+  readonly failure?: ProvisionerFailure;
   /** Describes the state after the failure, for the final summary. */
   readonly aftermath?: string;
   /** Whether the service that has failed returns to its previous version. */
@@ -41,7 +41,7 @@ export interface StepEvent {
 }
 
 /** A failure that a launcher has found, unlike a lost connection. */
-export type StepFailure =
+export type ProvisionerFailure =
   /** It may be another service than the provisioner's own, for which that has waited. */
   | { readonly service: string; readonly reason: string; readonly details: readonly string[] }
   | { readonly job: string }
@@ -53,7 +53,7 @@ export type StepFailure =
  *
  * @param hasOldLogs whether the agents keep the output of replicas that have ended
  */
-export function commandsAfter(events: readonly StepEvent[], hasOldLogs = true): string[] {
+export function commandsAfter(events: readonly ProvisionerEvent[], hasOldLogs = true): string[] {
   const failure = events.find((one) => one.failure !== undefined)?.failure;
   if (failure === undefined) return [];
   if ("hasOldAgents" in failure) return ["renew"];
@@ -64,7 +64,7 @@ export function commandsAfter(events: readonly StepEvent[], hasOldLogs = true): 
 }
 
 /** The output for an event, with its line break; empty if there is nothing to print. */
-export function eventOutput(event: StepEvent, asJson: boolean): string {
+export function eventOutput(event: ProvisionerEvent, asJson: boolean): string {
   // Without spaces, Terraform does not wrap it when an error repeats the output.
   if (asJson) return `${MARK}${JSON.stringify(event).replace(/[^!-~]/g, escaped)}\n`;
   return event.text === undefined ? "" : `${event.text}\n`;
@@ -75,7 +75,7 @@ export function eventOutput(event: StepEvent, asJson: boolean): string {
  *
  * @param clean is applied to each line of its texts, which may come from a task
  */
-export function eventIn(line: string, clean = (text: string): string => text): StepEvent | undefined {
+export function eventIn(line: string, clean = (text: string): string => text): ProvisionerEvent | undefined {
   const revive = (_: string, value: unknown): unknown =>
     typeof value === "string"
       ? value
@@ -84,7 +84,7 @@ export function eventIn(line: string, clean = (text: string): string => text): S
           .join("\n")
       : value;
   if (!line.startsWith(MARK)) return undefined;
-  return attempt(() => JSON.parse(line.slice(MARK.length), revive) as StepEvent);
+  return attempt(() => JSON.parse(line.slice(MARK.length), revive) as ProvisionerEvent);
 }
 
 /** Replaces the events in a line of Terraform by their texts. Each further line of a text gets the same prefix. */

@@ -4,4 +4,4 @@
 export const BEGIN_LINE = "cdktf-mesos: begin\n";
 
 /** Time between two connections to a machine that limits their rate. */
-export const TURN_MS = 8_000;
+export const SLOT_MS = 8_000;

@@ -147,8 +147,8 @@ function mountInfo(volume: VolumeSpec): Mount {
 
 /** Mesos goes by the type, so a check that our agents run keeps its field `http` or `tcp` for our commands. */
 function checkInfo(check: CheckSpec, spec: TaskVersion): TaskInfo["health_check"] {
-  const words = checkerWords(check, spec);
-  const command = words && { shell: false, value: CHECKER, arguments: [CHECKER, ...words] };
+  const args = checkerArguments(check, spec);
+  const command = args && { shell: false, value: CHECKER, arguments: [CHECKER, ...args] };
   const timing = {
     delay_seconds: 0,
     interval_seconds: check.intervalSec,
@@ -156,10 +156,10 @@ function checkInfo(check: CheckSpec, spec: TaskVersion): TaskInfo["health_check"
     grace_period_seconds: check.graceSec,
     consecutive_failures: check.consecutiveFailures ?? ENDLESS_FAILURES,
   };
-  return { ...mesosQuestion(check), ...(command && { type: "COMMAND", command }), ...timing };
+  return { ...mesosCheck(check), ...(command && { type: "COMMAND", command }), ...timing };
 }
 
-function mesosQuestion(check: CheckSpec): object {
+function mesosCheck(check: CheckSpec): object {
   if (check.kind === "http")
     return { type: "HTTP", http: { scheme: "http", port: check.port, path: check.path } };
   if (check.kind === "tcp") return { type: "TCP", tcp: { port: check.port } };
@@ -167,7 +167,7 @@ function mesosQuestion(check: CheckSpec): object {
 }
 
 /** The arguments for `CHECKER`; undefined if Mesos makes the check by itself. It would try a port only on loopback. */
-function checkerWords(check: CheckSpec, { container }: TaskVersion): string[] | undefined {
+function checkerArguments(check: CheckSpec, { container }: TaskVersion): string[] | undefined {
   if (check.kind === "image") return ["check-task"];
   if (check.kind === "exec") return ["check-task", ...check.words];
   if (check.kind === "shell") return container && ["check-task", "/bin/sh", "-c", check.command];

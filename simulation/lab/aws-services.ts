@@ -78,12 +78,12 @@ export class AwsServices {
       response.writeHead(400).end(JSON.stringify(error));
       return;
     }
-    const answer = this.answer(access, body);
-    response.writeHead(answer !== undefined && "__type" in answer ? 400 : 200).end(JSON.stringify(answer));
+    const reply = this.reply(access, body);
+    response.writeHead(reply !== undefined && "__type" in reply ? 400 : 200).end(JSON.stringify(reply));
   }
 
   /** Answers an allowed request; an error has a `__type`. */
-  private answer({ action, resource }: Access, body: string): object | undefined {
+  private reply({ action, resource }: Access, body: string): object | undefined {
     switch (action) {
       case GET_SECRET:
         return { ARN: resource, SecretString: this.values.get(resource) };
@@ -91,7 +91,7 @@ export class AwsServices {
         this.leaving.get(new URLSearchParams(body).get("InstanceId") ?? "")?.();
         return undefined;
       default:
-        return this.logs.answer(action, body);
+        return this.logs.respond(action, body);
     }
   }
 

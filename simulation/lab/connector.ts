@@ -17,7 +17,7 @@ process.on("disconnect", () => process.exit());
 `;
 
 /** Result of one connection attempt. */
-interface Answer {
+interface ConnectResult {
   readonly id: number;
   readonly problem?: string;
 }
@@ -26,7 +26,7 @@ interface Answer {
 export class Connector {
   private readonly child: ChildProcess;
   private readonly waiting = new Map<number, (problem: string | undefined, socket?: net.Socket) => void>();
-  private asked = 0;
+  private lastId = 0;
 
   /** @param pid id on the host of a process in that network */
   constructor(pid: number) {
@@ -36,7 +36,7 @@ export class Connector {
       env: { PATH: process.env.PATH },
       detached: true,
     });
-    this.child.on("message", ({ id, problem }: Answer, socket) => {
+    this.child.on("message", ({ id, problem }: ConnectResult, socket) => {
       this.waiting.get(id)?.(problem, socket as net.Socket | undefined);
       this.waiting.delete(id);
     });
@@ -51,7 +51,7 @@ export class Connector {
    * @throws Error when it is refused, or nobody answers
    */
   public connect(host: string, port: number): Promise<net.Socket> {
-    const id = ++this.asked;
+    const id = ++this.lastId;
     return new Promise((resolve, reject) => {
       this.waiting.set(id, (problem, socket) => {
         if (socket === undefined) reject(new Error(`lab: no connection to ${host}:${port}, got ${problem}`));

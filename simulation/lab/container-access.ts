@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import * as fs from "node:fs";
 import { findProgram } from "../../client/terminal/find-program";
-import { firstProcessBelow, followPauses, innerPidOf } from "../aws/account/process-family";
+import { firstProcessBelow, followResumes, innerPidOf } from "../aws/account/process-family";
 import { COMMAND_ENV, type LabCommandResult, type MachineAccess } from "./machine-access";
 
 /** SIGRTMIN+4, which makes systemd power off. */
@@ -63,7 +63,7 @@ export async function runOnHost([program = "", ...args]: readonly string[]): Pro
   child.stderr.setEncoding("utf8").on("data", (text: string) => (stderr += text));
   const closed = once(child, "close");
   // A shutdown stops all processes before it kills them, and cannot end until nsenter has noticed the end of its command.
-  followPauses(child.pid ?? 0, closed);
+  followResumes(child.pid ?? 0, closed);
   const [code] = (await closed) as [number | null];
   return { code: code ?? undefined, stdout, stderr };
 }

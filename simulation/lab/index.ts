@@ -1,7 +1,7 @@
 import * as path from "node:path";
 import { lockDirectory, unlockDirectory } from "../aws/account/directory-lock";
 import { withDisks } from "../aws/account/disks";
-import { keptKeyPair } from "../aws/account/key-pair";
+import { storedKeyPair } from "../aws/account/key-pair";
 import { LoopbackCloud } from "../aws/account/loopback-cloud";
 import { LoopbackNetwork, refuse } from "../aws/account/loopback-network";
 import { namespaceMode } from "../aws/account/namespace";
@@ -110,7 +110,7 @@ async function openAccount(
   circumstances: CircumstancesByAddress,
 ): Promise<Lab> {
   const { directory, accelerator } = options;
-  const key = keptKeyPair(directory, "lab");
+  const key = storedKeyPair(directory, "lab");
   const mode = await namespaceMode();
   const network = await LoopbackNetwork.claim();
   const cloud = new LoopbackCloud(

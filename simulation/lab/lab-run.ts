@@ -7,10 +7,10 @@ import type { SimulatedProject } from "../project/simulated-project";
 import { readCdktfJson } from "../../client/stacks/cdktf-json";
 import type { Interrupt } from "../../client/terminal/interrupt";
 import { timedLine } from "../../client/terminal/text";
-import { bootVerdict, isHealthy, NamedVerdict, verdictLines } from "./boot-verdict";
+import { bootResult, isHealthy, NamedBootResult, bootResultLines } from "./boot-result";
 import { howToReach } from "./keep-instructions";
 import type { Lab } from "./index";
-import { keepAllLogs } from "./machine-logs";
+import { storeAllLogs } from "./machine-logs";
 import { openRoutes } from "./open-routes";
 import { stretched } from "./within";
 
@@ -62,17 +62,17 @@ export class LabRun {
     );
     const deployed = await this.change("deploy");
     // after a failure, the boot results show how far each machine got
-    const verdicts = await this.verdicts(deployed ? stretched(BOOT_TIMEOUT_MS) : 0);
-    verdictLines(verdicts).forEach(print);
-    const healthy = deployed && verdicts.every(({ verdict }) => verdict !== undefined && isHealthy(verdict));
-    if (!healthy) await this.keepLogs();
+    const results = await this.results(deployed ? stretched(BOOT_TIMEOUT_MS) : 0);
+    bootResultLines(results).forEach(print);
+    const healthy = deployed && results.every(({ result }) => result !== undefined && isHealthy(result));
+    if (!healthy) await this.storeLogs();
     if (keep && !this.interrupt.happened) await this.stayUp();
     return (await this.change("destroy")) && healthy;
   }
 
-  private async keepLogs(): Promise<void> {
+  private async storeLogs(): Promise<void> {
     const logs = join(this.options.source, ".lab/logs");
-    await keepAllLogs(this.project.account, logs);
+    await storeAllLogs(this.project.account, logs);
     if (existsSync(logs)) this.options.print(`the logs of all machines are in ${logs}`);
   }
 
@@ -87,26 +87,26 @@ export class LabRun {
   }
 
   /** Waits for the boots of all machines at the same time. */
-  private verdicts(timeoutMs: number): Promise<NamedVerdict[]> {
+  private results(timeoutMs: number): Promise<NamedBootResult[]> {
     this.options.print("");
     const deadline = Date.now() + timeoutMs;
     const machines = this.project.account.machines().sort((a, b) => (a.name < b.name ? -1 : 1));
-    return Promise.all(machines.map(({ id, name }) => this.verdict(id, name, deadline)));
+    return Promise.all(machines.map(({ id, name }) => this.result(id, name, deadline)));
   }
 
-  private async verdict(id: string, name: string, deadline: number): Promise<NamedVerdict> {
+  private async result(id: string, name: string, deadline: number): Promise<NamedBootResult> {
     const machine = this.project.account.machine(id);
     const address = machine?.address ?? "";
     while (machine?.running) {
-      const verdict = await bootVerdict(machine);
-      if (verdict !== undefined) {
-        this.printTimed(`${name} has booted${isHealthy(verdict) ? "" : ", with errors"}`);
-        return { name, address, verdict };
+      const result = await bootResult(machine);
+      if (result !== undefined) {
+        this.printTimed(`${name} has booted${isHealthy(result) ? "" : ", with errors"}`);
+        return { name, address, result };
       }
       if (this.interrupt.happened || Date.now() >= deadline) break;
       await sleep(stretched(LOOK_AGAIN_MS));
     }
-    return { name, address, verdict: undefined };
+    return { name, address, result: undefined };
   }
 
   private async stayUp(): Promise<void> {

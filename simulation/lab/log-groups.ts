@@ -8,7 +8,7 @@ interface LogRequest {
 }
 
 /** An answer of AWS; an error has a type. */
-export interface LogAnswer {
+export interface LogResponse {
   readonly __type?: string;
   readonly message?: string;
 }
@@ -37,7 +37,7 @@ export class LogGroups {
   }
 
   /** Answers an allowed request. */
-  public answer(action: string, body: string): LogAnswer {
+  public respond(action: string, body: string): LogResponse {
     const { logGroupName, logStreamName, logEvents = [] } = JSON.parse(body) as LogRequest;
     const name = `${logGroupName} ${logStreamName}`;
     const stream = this.streams.get(name);

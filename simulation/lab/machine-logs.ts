@@ -14,7 +14,7 @@ const QUESTIONS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Saves a machine's console output and, if it runs, its logs. */
-export async function keepLogs(machine: LabMachine, folder: string): Promise<void> {
+export async function storeLogs(machine: LabMachine, folder: string): Promise<void> {
   fs.mkdirSync(folder, { recursive: true });
   fs.copyFileSync(machine.consoleLog, path.join(folder, "console.log"));
   if (!machine.running) return;
@@ -25,10 +25,10 @@ export async function keepLogs(machine: LabMachine, folder: string): Promise<voi
 }
 
 /** Replaces the contents of a folder with the logs of all machines. */
-export async function keepAllLogs(lab: Lab, logs: string): Promise<void> {
+export async function storeAllLogs(lab: Lab, logs: string): Promise<void> {
   fs.rmSync(logs, { recursive: true, force: true });
   for (const { id, name } of lab.machines()) {
     const machine = lab.machine(id);
-    if (machine !== undefined) await keepLogs(machine, path.join(logs, name));
+    if (machine !== undefined) await storeLogs(machine, path.join(logs, name));
   }
 }

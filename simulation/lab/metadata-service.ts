@@ -13,7 +13,7 @@ const MAX_TTL_SECONDS = 21_600;
 export type InstanceMetadata = Readonly<Record<string, string>>;
 
 /** An answer before it is sent. */
-interface Answer {
+interface MetadataResponse {
   readonly status: number;
   readonly body: string;
 }
@@ -44,11 +44,11 @@ export class MetadataService {
    * @param more metadata that it has at the moment
    */
   public serve(request: IncomingMessage, response: ServerResponse, more: InstanceMetadata = {}): void {
-    const { status, body } = this.answer(request, request.socket.remoteAddress ?? "", more);
+    const { status, body } = this.respond(request, request.socket.remoteAddress ?? "", more);
     response.writeHead(status, { "content-type": "text/plain" }).end(body);
   }
 
-  private answer(request: IncomingMessage, address: string, more: InstanceMetadata): Answer {
+  private respond(request: IncomingMessage, address: string, more: InstanceMetadata): MetadataResponse {
     const path = request.url ?? "";
     const instance = this.instances.get(address);
     if (instance === undefined) return { status: 404, body: "" };
@@ -60,7 +60,7 @@ export class MetadataService {
       : { status: 404, body: "" };
   }
 
-  private newToken(request: IncomingMessage, address: string): Answer {
+  private newToken(request: IncomingMessage, address: string): MetadataResponse {
     const seconds = Number(request.headers[`${TOKEN_HEADER}-ttl-seconds`]);
     if (!Number.isInteger(seconds) || seconds < 1 || seconds > MAX_TTL_SECONDS)
       return { status: 400, body: "" };
@@ -76,7 +76,7 @@ export class MetadataService {
 }
 
 /** A value, or the names below a folder. The name of a folder ends with a slash. */
-function valueAt(metadata: InstanceMetadata, path: string): Answer {
+function valueAt(metadata: InstanceMetadata, path: string): MetadataResponse {
   const value = metadata[path];
   if (value !== undefined) return { status: 200, body: value };
   const folder = path === "" || path.endsWith("/") ? path : `${path}/`;

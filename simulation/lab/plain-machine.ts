@@ -1,5 +1,5 @@
 import type { CloudHooks } from "../aws/provider";
-import { bootVerdict } from "./boot-verdict";
+import { bootResult } from "./boot-result";
 import type { LabMachine } from "./machine";
 import { within } from "./within";
 
@@ -58,7 +58,7 @@ export async function bootPlainMachine(lab: MachineMaker, plain: PlainMachine): 
   });
   const machine = lab.machine(id) as LabMachine;
   await within(BOOT_SEC, address, async () => {
-    const { errors } = (await bootVerdict(machine)) ?? { errors: ["it has not ended"] };
+    const { errors } = (await bootResult(machine)) ?? { errors: ["it has not ended"] };
     if (errors.length > 0) throw new Error(`cloud-init: ${errors.join("; ")}`);
   });
   return machine;

@@ -68,8 +68,8 @@ export class VpcServices {
     for (const host of hosts) names.register(WEB_ADDRESS, host);
     const certificate = makeCertificate([...new Set([...hosts, ...PUBLIC_REGISTRIES])], directory);
     const services = new VpcServices(names, certificate.cert, circumstances, sites);
-    services.answer(await lab.listen(80), http.createServer(services.handler(sites)));
-    services.answer(await lab.listen(443), https.createServer(certificate, services.handler(sites)));
+    services.serveOn(await lab.listen(80), http.createServer(services.handler(sites)));
+    services.serveOn(await lab.listen(443), https.createServer(certificate, services.handler(sites)));
     return services;
   }
 
@@ -117,7 +117,7 @@ export class VpcServices {
     for (const listener of this.listeners) listener.close();
   }
 
-  private answer(listener: net.Server, server: http.Server | https.Server): void {
+  private serveOn(listener: net.Server, server: http.Server | https.Server): void {
     listener.on("connection", (socket) => server.emit("connection", socket));
     this.listeners.push(listener);
   }

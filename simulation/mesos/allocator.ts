@@ -55,9 +55,9 @@ function isWorthOffering(resources: Resources): boolean {
 
 /** A framework's share: its part of all cpus or of all memory, whichever is larger. */
 function share(state: ClusterState, { id, tasks }: Framework): number {
-  const held = plus(sum(tasks), sum(state.offers.filter(({ framework }) => framework === id)));
+  const allocated = plus(sum(tasks), sum(state.offers.filter(({ framework }) => framework === id)));
   const total = state.agents.map((agent) => agent.total).reduce(plus, NOTHING);
-  return Math.max(...["cpus", "mem"].map((name) => amount(held, name) / (amount(total, name) || 1)));
+  return Math.max(...["cpus", "mem"].map((name) => amount(allocated, name) / (amount(total, name) || 1)));
 }
 
 function shuffled<T>(items: readonly T[], seed: number): { items: readonly T[]; seed: number } {

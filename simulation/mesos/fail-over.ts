@@ -11,7 +11,7 @@ import {
   type Task,
   tasksOn,
 } from "./cluster-state";
-import { replaceFramework, type Step, still, tell, then } from "./step";
+import { replaceFramework, type Transition, still, tell, then } from "./state-changes";
 import { knownToAgent, resume } from "./update-stream";
 
 type Of<Kind extends Happening["kind"]> = Extract<Happening, { kind: Kind }>;
@@ -20,7 +20,11 @@ type Of<Kind extends Happening["kind"]> = Extract<Happening, { kind: Kind }>;
 export const NO_ID = "";
 
 /** Removes the leader. The next one will know only what the agents report. */
-export function loseLeader(state: ClusterState, { at, nextId }: Of<"masterDown">, rules: ClusterRules): Step {
+export function loseLeader(
+  state: ClusterState,
+  { at, nextId }: Of<"masterDown">,
+  rules: ClusterRules,
+): Transition {
   const { electionSec = 0 } = rules.failOver ?? {};
   const processes = state.frameworks.flatMap(({ process }) => (process === undefined ? [] : [process]));
   const leaderless: ClusterState = {
@@ -46,7 +50,7 @@ export function elect(
   state: ClusterState,
   { id, at }: { readonly id: string; readonly at: number },
   rules: ClusterRules,
-): Step {
+): Transition {
   const [first] = state.up;
   if (state.leader !== undefined || first === undefined || state.up.length < rules.quorum)
     return still(state);
@@ -59,7 +63,7 @@ export function elect(
   const { failOver } = rules;
   if (failOver === undefined) {
     const up = led.recovered.filter(({ agent }) => agent.downSince === undefined);
-    return up.reduce((step, each) => then(step, (now) => answering(now, each, at)), still(led));
+    return up.reduce((soFar, each) => then(soFar, (now) => agentReturns(now, each, at)), still(led));
   }
   return { state: led, effects: comeBack(led.recovered, id, failOver) };
 }
@@ -80,21 +84,21 @@ function comeBack(
 }
 
 /** Registers an agent of an earlier leader with this one, unless it is down. */
-export function agentBack(state: ClusterState, event: Of<"agentBack">): Step {
+export function agentBack(state: ClusterState, event: Of<"agentBack">): Transition {
   const recovered = awaited(state, event);
   if (recovered?.agent.downSince !== undefined) return still(state);
-  return recovered ? answering(state, recovered, event.at) : still(state);
+  return recovered ? agentReturns(state, recovered, event.at) : still(state);
 }
 
 /** Gives up an agent of an earlier leader. No framework is informed, because the leader does not know its tasks. */
-export function agentMissing(state: ClusterState, event: Of<"agentMissing">): Step {
+export function agentMissing(state: ClusterState, event: Of<"agentMissing">): Transition {
   const recovered = awaited(state, event);
   if (recovered === undefined) return still(state);
   return still({ ...without(state, recovered), lostAgents: state.lostAgents + 1 });
 }
 
 /** Handles the return of an agent that an earlier leader knew. The current leader, if any, learns of its tasks. */
-export function answering(state: ClusterState, recovered: RecoveredAgent, at: number): Step {
+export function agentReturns(state: ClusterState, recovered: RecoveredAgent, at: number): Transition {
   const agent = { ...registered(recovered.agent, at), downSince: undefined };
   if (state.leader === undefined) return still(replaceRecovered(state, { ...recovered, agent }));
   const there = { ...without(state, recovered), agents: [...state.agents, agent] };
@@ -106,9 +110,9 @@ export function answering(state: ClusterState, recovered: RecoveredAgent, at: nu
  *
  * @param frameworks those that it knows, with their tasks there
  */
-export function takeOver(state: ClusterState, frameworks: readonly Framework[], agent: Agent): Step {
+export function takeOver(state: ClusterState, frameworks: readonly Framework[], agent: Agent): Transition {
   const known = frameworks.reduce(
-    (step, framework) => then(step, (now) => learn(now, framework, agent)),
+    (soFar, framework) => then(soFar, (now) => learn(now, framework, agent)),
     still(state),
   );
   const resumed = then(known, (now) => resume(now, agent.id));
@@ -168,7 +172,7 @@ function recoveredFrom(state: ClusterState, agent: Agent): RecoveredAgent {
 }
 
 /** Adds a framework's tasks on an agent to those the leader knows. If it has removed the framework, they are ended. */
-function learn(state: ClusterState, from: Framework, agent: Agent): Step {
+function learn(state: ClusterState, from: Framework, agent: Agent): Transition {
   if (state.removed.some(({ id }) => id === from.id)) {
     return { state, effects: [{ kind: "shutdown", machine: agent.machine, framework: from.id }] };
   }

@@ -12,7 +12,7 @@ import {
 import { MESSAGES } from "./messages";
 import { contains, resourcesOf } from "./resources";
 import { StatusUpdate, taskError } from "./status-update";
-import { replaceFramework, type Step, still, tell, sendUpdate, then, withdraw } from "./step";
+import { replaceFramework, type Transition, still, tell, sendUpdate, then, withdraw } from "./state-changes";
 import { buried, givenUp, offerGone } from "./task-status";
 import { validationProblem } from "./task-validation";
 import { resume } from "./update-stream";
@@ -23,12 +23,12 @@ type Of<Kind extends Happening["kind"]> = Extract<Happening, { kind: Kind }>;
 export const REMEMBERED = 50;
 
 /** Subscribes a process as a new framework, or as the one it was before. Without a leader it gets no answer. */
-export function subscribe(state: ClusterState, event: Of<"subscribe">): Step {
+export function subscribe(state: ClusterState, event: Of<"subscribe">): Transition {
   const { leader } = state;
   if (leader === undefined || event.at < state.silentUntil) return { state, effects: [] };
   const { process, framework: id, info, suppressed = false, at } = event;
   const known = state.frameworks.find((framework) => framework.id === id);
-  const refuse = (text: string): Step => ({ state, effects: [tell(process, { kind: "error", text })] });
+  const refuse = (text: string): Transition => ({ state, effects: [tell(process, { kind: "error", text })] });
   // the id of a removed framework is refused for good, so its process exits with 1
   if (state.removed.some((framework) => framework.id === id)) return refuse(MESSAGES.frameworkRemoved);
   if (known && known.info.principal !== info.principal) return refuse(MESSAGES.otherPrincipal);
@@ -52,7 +52,7 @@ export function subscribe(state: ClusterState, event: Of<"subscribe">): Step {
 }
 
 /** Launches a framework's task with an offer, or refuses to. Another framework may have a task of the same id. */
-export function accept(state: ClusterState, event: Of<"accept">, rules: ClusterRules): Step {
+export function accept(state: ClusterState, event: Of<"accept">, rules: ClusterRules): Transition {
   const framework = state.frameworks.find(({ id }) => id === event.framework);
   if (framework?.process === undefined) return { state, effects: [] };
   const { process } = framework;
@@ -60,7 +60,7 @@ export function accept(state: ClusterState, event: Of<"accept">, rules: ClusterR
   const agent = state.agents.find(({ id }) => id === offer?.agent);
   const freed = withdraw(state, (other) => other.id === event.offer);
   const id = event.task.task_id.value;
-  const refuse = (update: StatusUpdate): Step => ({
+  const refuse = (update: StatusUpdate): Transition => ({
     state: freed,
     effects: [
       tell(process, { kind: "update", task: id, agent: offer?.agent, update: { ...update, at: event.at } }),
@@ -99,7 +99,7 @@ export function accept(state: ClusterState, event: Of<"accept">, rules: ClusterR
 }
 
 /** Declines an offer for a framework, which then gets no more: mesos-execute suppresses them for good. */
-export function decline(state: ClusterState, event: Of<"decline">, rules: ClusterRules): Step {
+export function decline(state: ClusterState, event: Of<"decline">, rules: ClusterRules): Transition {
   const offer = state.offers.find(({ id, framework }) => id === event.offer && framework === event.framework);
   const framework = state.frameworks.find(({ id }) => id === event.framework);
   if (offer === undefined || framework === undefined) return { state, effects: [] };
@@ -120,7 +120,7 @@ export function decline(state: ClusterState, event: Of<"decline">, rules: Cluste
 }
 
 /** Kills a framework's task at the framework's request. */
-export function kill(state: ClusterState, event: Of<"kill">): Step {
+export function kill(state: ClusterState, event: Of<"kill">): Transition {
   const framework = state.frameworks.find(({ id }) => id === event.framework);
   const effects = (framework?.tasks ?? []).map(({ machine, info }): ClusterEffect => ({
     kind: "kill",
@@ -132,7 +132,7 @@ export function kill(state: ClusterState, event: Of<"kill">): Step {
 }
 
 /** Handles the end of a process's connection. Without a failover timeout, its framework and tasks end too. */
-export function disconnect(state: ClusterState, event: Of<"disconnect">): Step {
+export function disconnect(state: ClusterState, event: Of<"disconnect">): Transition {
   const framework = state.frameworks.find(({ process }) => process === event.process);
   if (framework === undefined) return { state, effects: [] };
   if (!framework.info.failoverSec) return remove(state, framework, event.at);
@@ -144,7 +144,7 @@ export function disconnect(state: ClusterState, event: Of<"disconnect">): Step {
 }
 
 /** Ends a framework for an operator. A mesos-execute still runs, and will try to subscribe again. */
-export function teardown(state: ClusterState, event: Of<"teardown">): Step {
+export function teardown(state: ClusterState, event: Of<"teardown">): Transition {
   const framework = state.frameworks.find(({ id }) => id === event.framework);
   if (framework === undefined) return { state, effects: [] };
   const removed = remove(state, framework, event.at);
@@ -154,7 +154,7 @@ export function teardown(state: ClusterState, event: Of<"teardown">): Step {
 }
 
 /** Removes a framework. For the master its tasks have ended before they really end on their agents. */
-export function remove(state: ClusterState, framework: Framework, at: number): Step {
+export function remove(state: ClusterState, framework: Framework, at: number): Transition {
   const bury = (task: Task) => buried(task, at);
   const gone: Framework = {
     ...framework,
@@ -224,9 +224,9 @@ function newFramework(
   // a leader that does not know the framework lets it keep its id
   const isTaken = [...state.frameworks, ...state.removed].some(({ id }) => id === framework);
   const fresh = `${leader.id}-${String(state.issued.frameworks).padStart(4, "0")}`;
-  const kept = isTaken ? undefined : framework;
+  const retained = isTaken ? undefined : framework;
   return {
-    id: kept ?? fresh,
+    id: retained ?? fresh,
     info,
     process,
     active: true,
@@ -234,7 +234,7 @@ function newFramework(
     suppressed: false,
     refused: {},
     registeredAt: at,
-    reregisteredAt: kept === undefined ? undefined : at,
+    reregisteredAt: retained === undefined ? undefined : at,
     unregisteredAt: 0,
     tasks: [],
     unreachable: [],

@@ -1,9 +1,9 @@
 import type { ClusterEffect, Happening } from "./cluster-event";
 import { Agent, ClusterRules, ClusterState, Framework, tasksOn } from "./cluster-state";
-import { answering, elect, killsOn, loseLeader, named, NO_ID, silenced } from "./fail-over";
+import { agentReturns, elect, killsOn, loseLeader, named, NO_ID, silenced } from "./fail-over";
 import { loseAgent } from "./framework";
 import type { StatusUpdate } from "./status-update";
-import { replaceFramework, type Step, withdraw } from "./step";
+import { replaceFramework, type Transition, withdraw } from "./state-changes";
 import { agentDisconnected, agentGivenUp, agentRemoved, agentUnregistered } from "./task-status";
 import { resume } from "./update-stream";
 
@@ -16,7 +16,7 @@ const NOTICED_SEC = 20;
 type Of<Kind extends Happening["kind"]> = Extract<Happening, { kind: Kind }>;
 
 /** Starts a master. Once enough of them are up, one is elected leader. */
-export function masterUp(state: ClusterState, event: Of<"masterUp">, rules: ClusterRules): Step {
+export function masterUp(state: ClusterState, event: Of<"masterUp">, rules: ClusterRules): Transition {
   const others = state.up.filter(({ address }) => address !== event.address);
   const up = [...others, { address: event.address, startedAt: event.at }];
   const after = { ...state, up };
@@ -26,7 +26,7 @@ export function masterUp(state: ClusterState, event: Of<"masterUp">, rules: Clus
 }
 
 /** Ends a master. If it was the leader, all connections are lost. Without a majority there is no next leader. */
-export function masterDown(state: ClusterState, event: Of<"masterDown">, rules: ClusterRules): Step {
+export function masterDown(state: ClusterState, event: Of<"masterDown">, rules: ClusterRules): Transition {
   const up = state.up.filter(({ address }) => address !== event.address);
   const after = { ...state, up };
   const isLed = state.leader !== undefined && state.leader.address !== event.address;
@@ -37,12 +37,12 @@ export function masterDown(state: ClusterState, event: Of<"masterDown">, rules: 
 }
 
 /** Stops all masters from answering for a while. */
-export function silence(state: ClusterState, { at, forSec }: Of<"silence">): Step {
+export function silence(state: ClusterState, { at, forSec }: Of<"silence">): Transition {
   return { state: { ...state, silentUntil: at + forSec }, effects: [] };
 }
 
 /** Registers an agent. One that is back keeps its id and the tasks that still run on it, and may have more resources. */
-export function agentUp(state: ClusterState, event: Of<"agentUp">): Step {
+export function agentUp(state: ClusterState, event: Of<"agentUp">): Transition {
   const { machine, address, total, attributes, at } = event;
   const known = state.agents.find((agent) => agent.machine === machine);
   if (known) {
@@ -50,13 +50,13 @@ export function agentUp(state: ClusterState, event: Of<"agentUp">): Step {
     return resume(replaceAgent(state, back), back.id);
   }
   const recovered = state.recovered.find(({ agent }) => agent.machine === machine);
-  if (recovered) return answering(state, recovered, at);
+  if (recovered) return agentReturns(state, recovered, at);
   const agent: Agent = { id: NO_ID, machine, address, total, attributes, registeredAt: at };
   return { state: named({ ...state, agents: [...state.agents, agent] }), effects: [] };
 }
 
 /** Handles an agent that stops answering. If that happens silently, the leader counts on it for some time yet. */
-export function agentDown(state: ClusterState, event: Of<"agentDown">, rules: ClusterRules): Step {
+export function agentDown(state: ClusterState, event: Of<"agentDown">, rules: ClusterRules): Transition {
   const { machine, at: downSince, silently = false } = event;
   const found = state.agents.find((other) => other.machine === machine && other.downSince === undefined);
   if (found === undefined) return { state: silenced(state, machine, downSince), effects: [] };
@@ -75,7 +75,7 @@ export function agentDown(state: ClusterState, event: Of<"agentDown">, rules: Cl
 }
 
 /** Handles the end of the connection to an agent: it gets no more tasks. */
-export function agentNoticed(state: ClusterState, event: Of<"agentNoticed">): Step {
+export function agentNoticed(state: ClusterState, event: Of<"agentNoticed">): Transition {
   const agent = silentAgent(state, event);
   if (agent === undefined) return { state, effects: [] };
   const silent = withdraw(
@@ -89,7 +89,7 @@ export function agentNoticed(state: ClusterState, event: Of<"agentNoticed">): St
 }
 
 /** Removes an agent that has not answered for too long. A partition-aware framework waits forever for its task there. */
-export function agentLost(state: ClusterState, event: Of<"agentLost">): Step {
+export function agentLost(state: ClusterState, event: Of<"agentLost">): Transition {
   const agent = silentAgent(state, event);
   if (agent === undefined) return { state, effects: [] };
   const without = { ...withoutAgent(state, agent), lostAgents: state.lostAgents + 1 };
@@ -102,7 +102,7 @@ export function agentLost(state: ClusterState, event: Of<"agentLost">): Step {
  *
  * @see https://github.com/apache/mesos/blob/1.11.0/src/master/http.cpp `Master::Http::_drainAgent`
  */
-export function agentDrain(state: ClusterState, event: Of<"agentDrain">): Step {
+export function agentDrain(state: ClusterState, event: Of<"agentDrain">): Transition {
   const drained = changeAgent(state, event.agent, { draining: { markGone: event.markGone } });
   const agent = drained.agents.find(({ id }) => id === event.agent);
   return {
@@ -116,13 +116,13 @@ export function agentDrain(state: ClusterState, event: Of<"agentDrain">): Step {
  *
  * @see https://github.com/apache/mesos/blob/master/src/master/http.cpp `Master::Http::_deactivateAgent`
  */
-export function agentDeactivate(state: ClusterState, { agent }: Of<"agentDeactivate">): Step {
+export function agentDeactivate(state: ClusterState, { agent }: Of<"agentDeactivate">): Transition {
   const deactivated = changeAgent(state, agent, { deactivated: true });
   return { state: withdraw(deactivated, (offer) => offer.agent === agent), effects: [] };
 }
 
 /** Reactivates a deactivated or drained agent for an operator. The allocator's next round offers its resources again. */
-export function agentReactivate(state: ClusterState, { agent }: Of<"agentReactivate">): Step {
+export function agentReactivate(state: ClusterState, { agent }: Of<"agentReactivate">): Transition {
   return { state: changeAgent(state, agent, { deactivated: undefined, draining: undefined }), effects: [] };
 }
 
@@ -131,26 +131,26 @@ export function agentReactivate(state: ClusterState, { agent }: Of<"agentReactiv
  *
  * @param only id of the only agent to look at
  */
-export function finishDraining({ state, effects }: Step, at: number, only?: string): Step {
+export function finishDraining({ state, effects }: Transition, at: number, only?: string): Transition {
   const empty = state.agents.filter(
     ({ id, draining }) => draining !== undefined && (only ?? id) === id && tasksOn(state, id).length === 0,
   );
-  return empty.reduce<Step>(
-    (step, agent) => {
+  return empty.reduce<Transition>(
+    (soFar, agent) => {
       const { id, draining = { markGone: false } } = agent;
       if (!draining.markGone) {
         const drained = { ...agent, draining: { ...draining, isDrained: true } };
-        return { ...step, state: replaceAgent(step.state, drained) };
+        return { ...soFar, state: replaceAgent(soFar.state, drained) };
       }
-      const gone = agentGone(step.state, { kind: "agentGone", agent: id, at });
-      return { state: gone.state, effects: [...step.effects, ...gone.effects] };
+      const gone = agentGone(soFar.state, { kind: "agentGone", agent: id, at });
+      return { state: gone.state, effects: [...soFar.effects, ...gone.effects] };
     },
     { state, effects },
   );
 }
 
 /** Removes an agent for an operator, and ends everything that runs there. */
-export function agentGone(state: ClusterState, event: Of<"agentGone">): Step {
+export function agentGone(state: ClusterState, event: Of<"agentGone">): Transition {
   const agent = state.agents.find(({ id }) => id === event.agent);
   if (agent === undefined) return forgetRecovered(state, event.agent);
   const lost = loseTasks(withoutAgent(state, agent), agent, event.at, ({ info }) =>
@@ -165,7 +165,7 @@ export function agentGone(state: ClusterState, event: Of<"agentGone">): Step {
 }
 
 /** Removes an agent that has not registered with the leader yet. When it tries to, the leader orders it to end its tasks. */
-function forgetRecovered(state: ClusterState, id: string): Step {
+function forgetRecovered(state: ClusterState, id: string): Transition {
   const gone = state.recovered.filter(({ agent }) => agent.id === id);
   return {
     state: { ...state, recovered: state.recovered.filter((one) => !gone.includes(one)) },
@@ -180,7 +180,7 @@ function forgetRecovered(state: ClusterState, id: string): Step {
  *
  * @see https://github.com/apache/mesos/blob/master/src/master/master.cpp `Master::unregisterSlave`
  */
-export function agentLeft(state: ClusterState, event: Of<"agentLeft">): Step {
+export function agentLeft(state: ClusterState, event: Of<"agentLeft">): Transition {
   const agent = state.agents.find(({ id }) => id === event.agent);
   if (agent === undefined) return { state, effects: [] };
   const without = { ...withoutAgent(state, agent), lostAgents: state.lostAgents + 1 };
@@ -203,13 +203,13 @@ function loseTasks(
   { id: agent }: Agent,
   at: number,
   updateFor: (framework: Framework) => StatusUpdate | undefined,
-): Step {
-  return state.frameworks.reduce<Step>(
-    (step, framework) => {
+): Transition {
+  return state.frameworks.reduce<Transition>(
+    (soFar, framework) => {
       const update = updateFor(framework);
-      if (update === undefined) return step;
+      if (update === undefined) return soFar;
       const { framework: after, effects } = loseAgent(framework, { agent, update, at });
-      return { state: replaceFramework(step.state, after), effects: [...step.effects, ...effects] };
+      return { state: replaceFramework(soFar.state, after), effects: [...soFar.effects, ...effects] };
     },
     { state, effects: [] },
   );

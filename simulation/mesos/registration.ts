@@ -9,7 +9,7 @@ import {
 } from "./cluster-state";
 import { recoveredFramework, takeOver } from "./fail-over";
 import { finishDraining } from "./membership";
-import { type Step, then } from "./step";
+import { type Transition, then } from "./state-changes";
 import { unknownToAgent } from "./task-status";
 import { status } from "./update-stream";
 
@@ -25,7 +25,7 @@ export interface Report {
  *
  * @see https://github.com/apache/mesos/blob/1.11.0/src/master/master.cpp `Master::___reregisterSlave`
  */
-export function register(state: ClusterState, arrived: Agent, reports: readonly Report[]): Step {
+export function register(state: ClusterState, arrived: Agent, reports: readonly Report[]): Transition {
   const { id, machine, registeredAt: at } = arrived;
   const known = knownAgents(state).find((other) => other.id === id);
   const { registeredAt, deactivated, draining } = known ?? arrived;
@@ -39,8 +39,8 @@ export function register(state: ClusterState, arrived: Agent, reports: readonly 
   const recovered = state.recovered.filter((awaited) => awaited.agent.id !== id);
   const others = state.agents.filter((other) => other.id !== id && other.machine !== machine);
   const registered = takeOver({ ...state, recovered, agents: [...others, agent] }, frameworks, agent);
-  const lose = (step: Step, { framework, info }: Task) =>
-    then(step, (now) =>
+  const lose = (soFar: Transition, { framework, info }: Task) =>
+    then(soFar, (now) =>
       status(now, { kind: "status", framework, task: info.task_id.value, update: unknownToAgent(), at }),
     );
   const missing = listed.filter((task) => !reports.some((report) => isSame(report.task, task)));

@@ -2,7 +2,7 @@ import { randomInt } from "node:crypto";
 import { isHungry } from "./allocator";
 import type { ClusterEffect, ClusterEvent, Message } from "./cluster-event";
 import { type ClusterRules, type ClusterState, emptyCluster } from "./cluster-state";
-import type { Step } from "./step";
+import type { Transition } from "./state-changes";
 import { transition } from "./transition";
 
 /** How often the allocator runs, in milliseconds. */
@@ -66,7 +66,7 @@ export abstract class RunningCluster {
 
   /** Handles an event. All resulting actions are done before this returns, except those that take time. */
   public happen(event: ClusterEvent): void {
-    this.step(transition(this.current, { ...event, at: Date.now() / 1000 }, this.rules));
+    this.applyTransition(transition(this.current, { ...event, at: Date.now() / 1000 }, this.rules));
   }
 
   /** Connects the process of a framework; `hear` gets the leader's messages to it. Returns the number of the connection. */
@@ -94,7 +94,7 @@ export abstract class RunningCluster {
   protected abstract changed(): void;
 
   /** Sets a new state, and carries out its effects. */
-  protected step({ state, effects }: Step): void {
+  protected applyTransition({ state, effects }: Transition): void {
     this.current = state;
     this.changed();
     for (const effect of effects) this.carryOut(effect);

@@ -18,7 +18,7 @@ import {
   masterUp,
   silence,
 } from "./membership";
-import { type Step, tell } from "./step";
+import { type Transition, tell } from "./state-changes";
 import { acknowledge, receive, repeated, status } from "./update-stream";
 
 /** Events after which the allocator runs at once. After all others it waits for its next round. */
@@ -40,22 +40,22 @@ const PROMPT: readonly Happening["kind"][] = [
 const LOOKS_FOR_DRAINED: readonly Happening["kind"][] = ["agentDrain", "agentUp", "agentBack"];
 
 /** Computes a cluster's next state after an event, and the actions that follow. Has no side effects. */
-export function transition(state: ClusterState, event: Happening, rules: ClusterRules): Step {
-  const step = drained(state, event, carryOut(state, event, rules));
-  if (!PROMPT.includes(event.kind)) return step;
-  const { state: after, offers } = allocate(step.state, event.at);
-  return { state: after, effects: [...step.effects, ...sendOffers(after, offers)] };
+export function transition(state: ClusterState, event: Happening, rules: ClusterRules): Transition {
+  const result = drained(state, event, carryOut(state, event, rules));
+  if (!PROMPT.includes(event.kind)) return result;
+  const { state: after, offers } = allocate(result.state, event.at);
+  return { state: after, effects: [...result.effects, ...sendOffers(after, offers)] };
 }
 
-function drained({ frameworks }: ClusterState, event: Happening, step: Step): Step {
-  if (LOOKS_FOR_DRAINED.includes(event.kind)) return finishDraining(step, event.at);
-  if (event.kind !== "acknowledge") return step;
+function drained({ frameworks }: ClusterState, event: Happening, result: Transition): Transition {
+  if (LOOKS_FOR_DRAINED.includes(event.kind)) return finishDraining(result, event.at);
+  if (event.kind !== "acknowledge") return result;
   const tasks = frameworks.find(({ id }) => id === event.framework)?.tasks;
   const task = tasks?.find(({ info }) => info.task_id.value === event.task);
-  return task === undefined ? step : finishDraining(step, event.at, task.agent);
+  return task === undefined ? result : finishDraining(result, event.at, task.agent);
 }
 
-function carryOut(state: ClusterState, event: Happening, rules: ClusterRules): Step {
+function carryOut(state: ClusterState, event: Happening, rules: ClusterRules): Transition {
   switch (event.kind) {
     case "masterUp":
       return masterUp(state, event, rules);

@@ -6,7 +6,7 @@
  */
 import type { ClusterEffect, Happening } from "./cluster-event";
 import { type ClusterState, type Framework, isTerminal, type Status, type Task } from "./cluster-state";
-import { replaceFramework, type Step, still, sendUpdate, then } from "./step";
+import { replaceFramework, type Transition, still, sendUpdate, then } from "./state-changes";
 import { updated, uuidOf } from "./task-status";
 
 type Of<Kind extends Happening["kind"]> = Extract<Happening, { kind: Kind }>;
@@ -33,7 +33,7 @@ export function queued(task: Task, status: Status): Task {
 }
 
 /** Handles an update that an agent has got from an executor, or has made itself. */
-export function status(state: ClusterState, event: Of<"status">): Step {
+export function status(state: ClusterState, event: Of<"status">): Transition {
   const update: Status = { ...event.update, at: event.madeAt ?? event.at };
   const found = find(state, event);
   if (found === undefined) return still(notedByAgents(state, event, update));
@@ -44,7 +44,7 @@ export function status(state: ClusterState, event: Of<"status">): Step {
 }
 
 /** Handles an acknowledgement. The leader keeps an ended task among the framework's tasks until this comes for its last update. */
-export function acknowledge(state: ClusterState, event: Of<"acknowledge">): Step {
+export function acknowledge(state: ClusterState, event: Of<"acknowledge">): Transition {
   const found = find(state, event);
   if (found === undefined || !isReachable(state, found.task)) return still(state);
   const { framework, task } = found;
@@ -61,7 +61,7 @@ export function acknowledge(state: ClusterState, event: Of<"acknowledge">): Step
 }
 
 /** Repeats an update, unless it has been acknowledged or sent again meanwhile. */
-export function repeated(state: ClusterState, event: Of<"repeat">): Step {
+export function repeated(state: ClusterState, event: Of<"repeat">): Transition {
   if (find(state, event)?.task.stream?.sends !== event.sends) return still(state);
   return send(state, event, Math.min(2 * event.afterSec, REPEAT_SEC.most));
 }
@@ -72,12 +72,13 @@ export function repeated(state: ClusterState, event: Of<"repeat">): Step {
  *
  * @param agent id of the only agent that does it
  */
-export function resume(state: ClusterState, agent?: string): Step {
+export function resume(state: ClusterState, agent?: string): Transition {
   return state.frameworks
     .flatMap(({ tasks }) => tasks)
     .filter((task) => task.stream?.waiting.length && (agent === undefined || task.agent === agent))
     .reduce(
-      (step, { framework, info }) => then(step, (now) => send(now, { framework, task: info.task_id.value })),
+      (soFar, { framework, info }) =>
+        then(soFar, (now) => send(now, { framework, task: info.task_id.value })),
       still(state),
     );
 }
@@ -88,7 +89,7 @@ interface TaskName {
 }
 
 /** Sends the oldest unacknowledged update of a task. */
-function send(state: ClusterState, name: TaskName, afterSec = REPEAT_SEC.first): Step {
+function send(state: ClusterState, name: TaskName, afterSec = REPEAT_SEC.first): Transition {
   const found = find(state, name);
   const stream = found?.task.stream;
   const first = stream?.waiting[0];
@@ -109,7 +110,7 @@ function send(state: ClusterState, name: TaskName, afterSec = REPEAT_SEC.first):
  *
  * @param known the task as its agent knows it. The leader shows that state from now on, which can be ahead of the update
  */
-export function receive(state: ClusterState, known: Task, update: Status): Step {
+export function receive(state: ClusterState, known: Task, update: Status): Transition {
   const framework = state.frameworks.find(({ id }) => id === known.framework);
   if (framework === undefined) return still(state);
   const effects = sendUpdate(framework, known, update, uuidOf(known, update));

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { userDataFiles } from "../../client/stacks/user-data";
 import { lockDirectory, unlockDirectory } from "../aws/account/directory-lock";
 import { withDisks } from "../aws/account/disks";
-import { keptKeyPair } from "../aws/account/key-pair";
+import { storedKeyPair } from "../aws/account/key-pair";
 import { LoopbackCloud, type MachineSummary } from "../aws/account/loopback-cloud";
 import { LoopbackNetwork } from "../aws/account/loopback-network";
 import { type NamespaceMode, namespaceMode } from "../aws/account/namespace";
@@ -81,7 +81,7 @@ export async function startRehearsal(options: RehearsalOptions): Promise<Rehears
   const mode = await namespaceMode();
   lockDirectory(directory, "rehearsal");
   const machines = await sweepMachines(directory);
-  const { privateKeyFile, publicKey } = keptKeyPair(directory, "rehearsal");
+  const { privateKeyFile, publicKey } = storedKeyPair(directory, "rehearsal");
   // may fail, so it comes before anything that would keep this process running
   const images = await ownImages(options, mode);
   const network = await LoopbackNetwork.claim();

@@ -4,7 +4,7 @@ import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promi
 import { eventually } from "../aws/account/eventually";
 import {
   childrenOf,
-  followPauses,
+  followResumes,
   commandLineOf,
   familyOf,
   innerPidOf,
@@ -57,7 +57,7 @@ export class MachineCommand {
     });
     this.drained.catch(() => undefined);
     // it may be stopped and continued, or killed, from inside the machine
-    if (child.pid !== undefined) followPauses(child.pid, this.exited);
+    if (child.pid !== undefined) followResumes(child.pid, this.exited);
   }
 
   /** Process id in the machine, 0 before it has started and after its end. */

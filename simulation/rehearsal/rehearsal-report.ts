@@ -6,7 +6,7 @@ import type { MachineSummary } from "./index";
 import type { ServiceStatus } from "./service-status";
 
 /** One phase of a rehearsal. `--json` calls it a step. */
-export interface RehearsalStep {
+export interface RehearsalPhase {
   readonly step: string;
   readonly seconds: number;
   /** Whether its result was the expected one. A deployment with a fault may be expected to fail. */
@@ -27,7 +27,7 @@ export interface RehearsalReport {
   readonly fault?: string;
   readonly versions: Readonly<Record<"cdktf-mesos-tools" | "node" | "terraform" | "cdktf", string>>;
   readonly host: { readonly system: string; readonly cpus: number; readonly memoryMiB: number };
-  readonly steps: readonly RehearsalStep[];
+  readonly steps: readonly RehearsalPhase[];
   readonly services: readonly RehearsedService[];
   /** The machines that ran after the last deployment. */
   readonly machines: readonly MachineSummary[];

@@ -5,7 +5,7 @@ import { requireLinux } from "../aws/account/namespace";
 import { onInterrupt } from "../../client/terminal/interrupt";
 import { timedLine } from "../../client/terminal/text";
 import { requirePrograms } from "./needed-programs";
-import { Play, type PlayOptions } from "./steps";
+import { Play, type PlayOptions } from "./phases";
 import { hostOf, type RehearsalReport, versionsOf } from "./rehearsal-report";
 import { startRehearsedProject } from "./rehearsed-project";
 import { makeRehearsalDirectory } from "./run-directory";
@@ -85,7 +85,7 @@ export async function rehearse(given: RehearseOptions): Promise<RehearsalReport>
   }
   const leftovers = leftBehind({ directory, sshPort, namespaceHolders: [...play.namespaceHolders] });
   printLeftovers(leftovers, options.print);
-  const { steps, services, machines, stillInState } = play;
+  const { phases, services, machines, stillInState } = play;
   const success = wentAsExpected && !interrupt.happened && inNoState.length + leftovers.length === 0;
   const fault = options.fault?.name;
   return {
@@ -93,7 +93,7 @@ export async function rehearse(given: RehearseOptions): Promise<RehearsalReport>
     fault,
     versions,
     host: hostOf(),
-    steps,
+    steps: phases,
     services,
     machines,
     stillInState,

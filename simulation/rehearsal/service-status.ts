@@ -35,8 +35,8 @@ export async function serviceStatus(rehearsal: Rehearsal): Promise<ServiceStatus
   const names = new Map(machines.map(({ name, machine }) => [machine?.address, name]));
   const perMachine = await Promise.all(
     machines.map(async ({ name, machine }) => {
-      const asked = await machine?.run(["/bin/bash", "-c", STATUS]);
-      const tasks = JSON.parse(asked?.stdout || "[]") as TaskStatus[];
+      const result = await machine?.run(["/bin/bash", "-c", STATUS]);
+      const tasks = JSON.parse(result?.stdout || "[]") as TaskStatus[];
       return tasks
         .filter((status) => !status.is_standby)
         .map((status) => ({

@@ -1,4 +1,4 @@
-import { machinesIn, stepIn } from "../../lib/contracts/provisioner-format";
+import { machinesIn, provisionerIn } from "../../lib/contracts/provisioner-format";
 import { type Block, blocksOf, listOf, resourcesOf, type Template } from "../../client/stacks/template";
 import { type OwnHost, setting } from "../aws/account/own-hosts";
 import type { Evaluate } from "./expressions";
@@ -101,10 +101,10 @@ async function readSetups(
 function textsOf({ provisioners, command }: Adoption) {
   const [connection = {}] = blocksOf(command.connection);
   const { host, port, user, bastion_host = "", bastion_port = port, bastion_user = user } = connection;
-  const steps = provisioners.flatMap(
-    ({ environment = {} }) => stepIn(environment as Block, "template") ?? [],
+  const localProvisioners = provisioners.flatMap(
+    ({ environment = {} }) => provisionerIn(environment as Block, "template") ?? [],
   );
-  const name = steps.flatMap(machinesIn)[0]?.name ?? host;
+  const name = localProvisioners.flatMap(machinesIn)[0]?.name ?? host;
   const settings = provisioners.find(({ destination }) => String(destination).endsWith(".env"))?.content;
   return { host, port, user, bastion_host, bastion_port, bastion_user, name, settings };
 }

@@ -1,5 +1,10 @@
 import { FOLDER_REGISTRY } from "../../lib/contracts/image-build";
-import { changeSteps, resourcesOf, stepsIn, type Template } from "../../client/stacks/template";
+import {
+  changeProvisioners,
+  resourcesOf,
+  localProvisionersIn,
+  type Template,
+} from "../../client/stacks/template";
 
 /**
  * Lets the masters store the images that a stack would push to Amazon ECR, because the simulated AWS has no registry. The repositories
@@ -7,12 +12,12 @@ import { changeSteps, resourcesOf, stepsIn, type Template } from "../../client/s
  *
  * @param stack is changed
  */
-export function keepImagesOnMasters(stack: Template): void {
+export function storeImagesOnMasters(stack: Template): void {
   for (const { args } of resourcesOf(stack, "null_resource")) {
-    const [step] = stepsIn(args);
-    if (step?.name !== "deploy-image" || step.input.ecr === undefined) continue;
-    const { build, ecr } = step.input;
-    changeSteps(args, ["deploy-image"], () => ({ ecr: undefined }));
+    const [provisioner] = localProvisionersIn(args);
+    if (provisioner?.name !== "deploy-image" || provisioner.input.ecr === undefined) continue;
+    const { build, ecr } = provisioner.input;
+    changeProvisioners(args, ["deploy-image"], () => ({ ecr: undefined }));
     for (const part of [stack.resource?.null_resource, stack.locals])
       replaceIn(part, `${ecr.url}:${build.tag}`, `${FOLDER_REGISTRY}/${build.name}:${build.tag}`);
   }

@@ -46,7 +46,7 @@ export async function evaluate(
     known[index] === undefined && dependsOnValuesOnly(String(text)) ? [index] : [],
   );
   if (open.length === 0) return known;
-  const values = await askTerraform(
+  const values = await evaluateInTerraform(
     open.map((index) => String(texts[index])),
     options,
   );
@@ -81,26 +81,26 @@ function isOutside(beginning: string): boolean {
   return beginning.split("{").length === beginning.split("}").length;
 }
 
-async function askTerraform(
+async function evaluateInTerraform(
   texts: readonly string[],
   { stack, env, terraform, directory }: ExpressionOptions,
 ): Promise<readonly (string | undefined)[]> {
-  const asked = Object.fromEntries(texts.map((text, index) => [`rehearsal_${index}`, text]));
+  const expressions = Object.fromEntries(texts.map((text, index) => [`rehearsal_${index}`, text]));
   // Terraform refuses an empty block of variables
   const { variable, locals = {} } = stack;
-  const values = { variable, locals: { ...neededLocals([variable, asked], locals), ...asked } };
-  const question = JSON.stringify([values, env, terraform]);
-  const earlier = remembered.get(question);
+  const values = { variable, locals: { ...neededLocals([variable, expressions], locals), ...expressions } };
+  const cacheKey = JSON.stringify([values, env, terraform]);
+  const earlier = remembered.get(cacheKey);
   if (earlier !== undefined) return earlier;
   const folder = fs.mkdtempSync(path.join(directory, "values-"));
   try {
     fs.writeFileSync(path.join(folder, "main.tf.json"), JSON.stringify(values));
-    const answers = await Promise.all(
-      Object.keys(asked).map((name) => ask(terraform, folder, env, `local.${name}`)),
+    const results = await Promise.all(
+      Object.keys(expressions).map((name) => evaluateLocal(terraform, folder, env, `local.${name}`)),
     );
-    if (!answers.includes(undefined) && !CHANGEABLE.test(JSON.stringify(values.locals)))
-      remembered.set(question, answers);
-    return answers;
+    if (!results.includes(undefined) && !CHANGEABLE.test(JSON.stringify(values.locals)))
+      remembered.set(cacheKey, results);
+    return results;
   } finally {
     fs.rmSync(folder, { recursive: true, force: true });
   }
@@ -120,7 +120,7 @@ function neededLocals(values: unknown, all: Readonly<Record<string, unknown>>): 
   return needed;
 }
 
-async function ask(
+async function evaluateLocal(
   terraform: string,
   cwd: string,
   env: ExpressionOptions["env"],
@@ -132,6 +132,6 @@ async function ask(
   running.child.stdin?.end(`jsonencode(tostring(${name}))\n`);
   const { stdout } = await running.catch(() => ({ stdout: UNKNOWN }));
   // problems with other values are printed before the answer
-  const answer = stdout.trimEnd().split("\n").at(-1) ?? "";
-  return answer.startsWith('"') ? (JSON.parse(JSON.parse(answer) as string) as string) : undefined;
+  const result = stdout.trimEnd().split("\n").at(-1) ?? "";
+  return result.startsWith('"') ? (JSON.parse(JSON.parse(result) as string) as string) : undefined;
 }

@@ -34,14 +34,14 @@ export interface ProgramsOptions {
 export function writePrograms(options: ProgramsOptions): void {
   const { folder, mode, holder, controlPort, dialPort, pluginCache } = options;
   const enter = (...namespaces: string[]) =>
-    words([...enterNamespaces({ mode, holder }, namespaces), ...asCaller(mode)]);
+    shellWords([...enterNamespaces({ mode, holder }, namespaces), ...asCaller(mode)]);
   const withHostNames = [
     findProgram("unshare"),
     "--mount",
     "bash",
     path.join(__dirname, "with-host-names.sh"),
   ];
-  const enterToDownload = words([
+  const enterToDownload = shellWords([
     ...enterNamespaces({ mode, holder }, ["--mount"]),
     ...withHostNames,
     ...asCaller(mode),
@@ -56,7 +56,7 @@ export function writePrograms(options: ProgramsOptions): void {
       `ENTER=${enter("--mount", "--net")}`,
       `ENTER_MOUNTS=${enter("--mount")}`,
       `ENTER_TO_DOWNLOAD=${enterToDownload}`,
-      `WITH_USER_SETTINGS=${words(withUserSettings(pluginCache))}`,
+      `WITH_USER_SETTINGS=${shellWords(withUserSettings(pluginCache))}`,
       `source ${shellWord(path.join(__dirname, "enter.sh"))}`,
       `source ${shellWord(path.join(__dirname, script))}`,
     ];
@@ -99,6 +99,6 @@ function asCaller({ network }: NamespaceMode): string[] {
   return [findProgram("unshare"), "--user", ...ids, "--"];
 }
 
-function words(argv: readonly string[]): string {
+function shellWords(argv: readonly string[]): string {
   return `(${argv.map(shellWord).join(" ")})`;
 }

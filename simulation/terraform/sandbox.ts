@@ -14,7 +14,7 @@ import { addressInName, answerForNames } from "./names";
 import { enterNamespaces, writePrograms } from "./programs";
 
 /** Answers a connection to an address and a port. @returns false if there is no machine to answer */
-export type Answering = (socket: net.Socket, address: string, port: number) => boolean;
+export type ConnectionHandler = (socket: net.Socket, address: string, port: number) => boolean;
 
 /** Options for a sandbox. */
 export interface SandboxOptions {
@@ -28,9 +28,9 @@ export interface SandboxOptions {
   readonly servers: readonly string[];
   /** Port of one more such server, which has the same address inside, because `terraform init` reaches it from outside. */
   readonly sharedPort?: number;
-  /** Ports on which connections go to `answer` from the start. */
+  /** Ports on which connections go to `accept` from the start. */
   readonly ports: readonly number[];
-  readonly answer: Answering;
+  readonly accept: ConnectionHandler;
   /** Finds the address of a name; undefined if there is none. */
   readonly addressOf: (name: string) => string | undefined;
   /**
@@ -106,7 +106,7 @@ export class Sandbox {
     for (const listener of listeners) {
       this.accept(listener, (socket) => {
         const { localAddress = "", localPort = 0 } = socket;
-        if (!this.options.answer(socket, localAddress, localPort)) socket.resetAndDestroy();
+        if (!this.options.accept(socket, localAddress, localPort)) socket.resetAndDestroy();
       });
     }
   }
@@ -195,8 +195,8 @@ export class Sandbox {
         socket.off("readable", read);
         const [host = "", port] = received.split(" ");
         const address = addressInName(host) ?? this.options.addressOf(host) ?? host;
-        const isAnswered = this.ports.has(Number(port)) && this.options.answer(socket, address, Number(port));
-        if (!isAnswered) socket.resetAndDestroy();
+        const isAccepted = this.ports.has(Number(port)) && this.options.accept(socket, address, Number(port));
+        if (!isAccepted) socket.resetAndDestroy();
         return;
       }
     };

@@ -12,7 +12,7 @@ export type Stacks = ReadonlyMap<string, Template>;
  * @param s3Port port of the rehearsal's own S3, whose states stay there
  * @returns by stack, a problem for each state of another project that it reads from a backend other than a file
  */
-export function keepStatesIn(project: string, stacks: Stacks, s3Port?: number): Map<string, string[]> {
+export function storeStatesIn(project: string, stacks: Stacks, s3Port?: number): Map<string, string[]> {
   const states = [...stacks].map(([stack, configuration]) => {
     const state = stateOf(configuration);
     return { stack, ...state, stays: isHere(state, project) || isInS3(state, s3Port) };

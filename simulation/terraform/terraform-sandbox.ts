@@ -10,7 +10,7 @@ import { originalTerraform } from "../../client/terraform/provide-terraform";
 import type { RealProvider } from "./real-provider/real-provider";
 import { addressesIn } from "./connections";
 import { adoptHostsWith, declaredHosts } from "./declared-hosts";
-import { keepImagesOnMasters } from "./ecr-images";
+import { storeImagesOnMasters } from "./ecr-images";
 import { type ExistingCluster, existingClusters } from "./existing-clusters";
 import { type Evaluate, evaluate } from "./expressions";
 import { fillHome, placeKey } from "./key-files";
@@ -18,7 +18,7 @@ import { addressInName } from "./names";
 import { makeUpPasswords } from "./passwords";
 import { prepareConnections } from "./prepare-connections";
 import { Sandbox } from "./sandbox";
-import { keepStatesIn, type Stacks } from "./state-backend";
+import { storeStatesIn, type Stacks } from "./state-backend";
 import { fetchSecretsWith, hasStoredSecrets, MADE_UP_SECRETS } from "./stored-secrets";
 
 /** Options for running Terraform. */
@@ -87,9 +87,9 @@ export class TerraformSandbox {
       servers: providers,
       sharedPort: options.s3Port,
       ports: [...account.sshPorts],
-      answer: (socket, address, port) => prepared.answer(socket, address, port),
+      accept: (socket, address, port) => prepared.accept(socket, address, port),
       addressOf: (name) => prepared.addressOf(name),
-      prepare: (folder, env) => prepared.prepareInTurn(folder, env),
+      prepare: (folder, env) => prepared.queuePrepare(folder, env),
       pluginCache: options.realProvider?.pluginCache,
     });
     return prepared;
@@ -103,7 +103,7 @@ export class TerraformSandbox {
   private readonly placed = new Set<string>();
   private readonly warned = new Set<string>();
   private readonly done = new Map<string, string>();
-  private turn: Promise<unknown> = Promise.resolve();
+  private queued: Promise<unknown> = Promise.resolve();
 
   private constructor(private readonly options: TerraformSandboxOptions) {}
 
@@ -122,7 +122,7 @@ export class TerraformSandbox {
     return this.sandbox.close();
   }
 
-  private answer(socket: Socket, address: string, port: number): boolean {
+  private accept(socket: Socket, address: string, port: number): boolean {
     const server = this.options.account.sshServerAt(address, port);
     server?.(socket);
     if (server === undefined)
@@ -150,10 +150,10 @@ export class TerraformSandbox {
   }
 
   /** Prepares one stack after another, because Terraform may work on several at once. */
-  private prepareInTurn(folder: string, env: Readonly<Record<string, string>>): Promise<string> {
-    const turn = this.turn.then(() => this.prepare(folder, env));
-    this.turn = turn.catch(() => undefined);
-    return turn;
+  private queuePrepare(folder: string, env: Readonly<Record<string, string>>): Promise<string> {
+    const queued = this.queued.then(() => this.prepare(folder, env));
+    this.queued = queued.catch(() => undefined);
+    return queued;
   }
 
   private async prepare(folder: string, variables: Readonly<Record<string, string>>): Promise<string> {
@@ -162,7 +162,7 @@ export class TerraformSandbox {
     const state = () => JSON.stringify([variables, ...stacks]);
     // Terraform is started several times for one deployment
     if (stacks.size === 0 || this.done.get(folder) === state()) return "";
-    const foreign = keepStatesIn(this.options.project, stacks, this.options.s3Port);
+    const foreign = storeStatesIn(this.options.project, stacks, this.options.s3Port);
     const names = [...new Set([path.basename(folder), ...this.together])].filter((name) => stacks.has(name));
     const problems: string[] = [];
     // before any host boots, because real images need the tasks' network
@@ -216,7 +216,7 @@ export class TerraformSandbox {
     makeUpPasswords(configuration);
     const isMachine = (host: string) => account.sshServerAt(this.addressFor(host)) !== undefined;
     const evaluateTexts = this.evaluatorOf(configuration, variables);
-    keepImagesOnMasters(configuration);
+    storeImagesOnMasters(configuration);
     await this.options.realProvider?.prepare(configuration, evaluateTexts, variables);
     const made = addressesMade(stacks);
     for (const cluster of await existingClusters(configuration, evaluateTexts)) {

@@ -1,4 +1,4 @@
-import { LauncherProcess } from "../../../machines/launcher/daemon/process";
+import { ReconcileLoop } from "../../../machines/launcher/daemon/reconcile-loop";
 import { Feed } from "../../../machines/launcher/feed/feed";
 import type { MasterState } from "../../../machines/runtime/model/mesos-json";
 import type { Policy } from "../../../machines/launcher/protection/policies";
@@ -31,7 +31,7 @@ export class FedCluster {
   public awaited?: ProtectedAgent;
   /** For each master that has missed the latest news, the state that it still sees. */
   public readonly stale = new Map<string, MasterState | undefined>();
-  private readonly launchers = new Map<string, LauncherProcess>();
+  private readonly launchers = new Map<string, ReconcileLoop>();
   /** The function that kills the process on each machine. */
   private readonly killers = new Map<string, () => void>();
   private count = 0;
@@ -44,7 +44,7 @@ export class FedCluster {
     if (master === undefined) return this.agents.find((one) => one.address === address)?.start(runtime);
     master.files.put(SECRET_FILE, "secret");
     master.mesos.state = async () => (this.stale.has(address) ? this.stale.get(address) : this.state());
-    const launcher = new LauncherProcess({ ...(master as Host), ...runtime, address });
+    const launcher = new ReconcileLoop({ ...(master as Host), ...runtime, address });
     const feed = new Feed(launcher);
     launcher.start([new ProtectionPublisher(launcher, feed.topics.network), feed]);
     this.launchers.set(address, launcher);

@@ -7,7 +7,7 @@ import { type AddressInfo, connect, type Server } from "node:net";
 import { text } from "node:stream/consumers";
 
 import { READ_BYTES, readJournal } from "../../../machines/agent/logs/journal-entries";
-import { KEPT_BYTES } from "../../../machines/agent/logs/keep-logs";
+import { RETAINED_BYTES } from "../../../machines/agent/logs/store-logs";
 import { nodeSandboxes } from "../../../machines/agent/system/node-sandboxes";
 import { nodeWeb } from "../../../machines/runtime/system/node-web";
 import { nodeProcesses } from "../../../machines/runtime/system/node-processes";
@@ -67,14 +67,14 @@ describe("mesos-logs", () => {
   });
 
   it("frees the disk of old output, and leaves the length of the file", async () => {
-    const written = `${`${"x".repeat(1023)}\n`.repeat((2 * KEPT_BYTES) / 1024)}the last\n`;
+    const written = `${`${"x".repeat(1023)}\n`.repeat((2 * RETAINED_BYTES) / 1024)}the last\n`;
     const path = sandbox.write(outputOf("web"), written);
     start("mesos-logs");
     await kept("the last");
 
     expect(fs.statSync(path).size).toBe(written.length);
-    expect(fs.statSync(path).blocks * 512).toBeLessThan(1.1 * KEPT_BYTES);
-    expect(fs.readFileSync(path, "utf8").endsWith(written.slice(-KEPT_BYTES))).toBe(true);
+    expect(fs.statSync(path).blocks * 512).toBeLessThan(1.1 * RETAINED_BYTES);
+    expect(fs.readFileSync(path, "utf8").endsWith(written.slice(-RETAINED_BYTES))).toBe(true);
   });
 
   it("uses no link and no pipe, which a task could put in the place of its output", () => {

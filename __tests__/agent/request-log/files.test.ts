@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { FIELDS, type LoggedRequest, parseLine, type Query } from "../../../machines/protocol/request-log";
 import { gapRecorder } from "../../../machines/agent/request-log/gaps";
-import { listFiles, LogFiles, roomIn } from "../../../machines/agent/request-log/system/log-files";
+import { listFiles, LogFiles, freeSpaceIn } from "../../../machines/agent/request-log/system/log-files";
 import { newLines, search } from "../../../machines/agent/request-log/system/search";
 import { nodeDisk } from "../../../machines/runtime/system/node-disk";
 
@@ -56,7 +56,7 @@ describe("the files of the log", () => {
       expect(used()).toBeLessThanOrEqual(before + MIB / 8);
     }
 
-    expect(Number.isFinite(roomIn(folder))).toBe(true);
+    expect(Number.isFinite(freeSpaceIn(folder))).toBe(true);
   });
 
   it("do not grow there by small files either, and keep the latest", () => {

@@ -3,7 +3,7 @@ import { imageOf } from "../../../machines/agent/start/image";
 import type { LaunchInfo } from "../../../machines/agent/start/launch-info";
 import { growth, processLimit, withCapabilities, withRlimits } from "../../../machines/agent/start/limits";
 import { foundInPath, withArguments, workingDirectory } from "../../../machines/agent/start/program";
-import { secretWords, withWords } from "../../../machines/agent/start/secrets";
+import { secretArguments, withSecretArguments } from "../../../machines/agent/start/secrets";
 import { settingsFile, signalNumber, supervisor, type Task } from "../../../machines/agent/start/supervision";
 import { mayChangeUser, possibleUsers, userOf, withUser } from "../../../machines/agent/start/user";
 import type { ContainerStart } from "../../../lib/contracts/container-spec";
@@ -135,14 +135,17 @@ describe("the program of a task", () => {
   });
 
   it("gets secret words, and leaves other references alone", () => {
-    const words = secretWords(
+    const words = secretArguments(
       new Map([
         ["word 1", "a 'b'"],
         ["HOME", "/"],
       ]),
     );
 
-    expect(withWords({ arguments: ["$(word 1)", "$(HOME)"] }, words).arguments).toEqual(["a 'b'", "$(HOME)"]);
+    expect(withSecretArguments({ arguments: ["$(word 1)", "$(HOME)"] }, words).arguments).toEqual([
+      "a 'b'",
+      "$(HOME)",
+    ]);
   });
 
   it.each([

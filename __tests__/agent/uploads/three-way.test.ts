@@ -61,7 +61,7 @@ class Agent implements Remote {
       this.record,
       this,
     );
-    for (const { path, from, to } of merged.steps) {
+    for (const { path, from, to } of merged.edits) {
       const swapsFolder = from !== undefined && to !== undefined && [from, to.content].includes("folder");
       if (
         this.look(path) !== from ||
@@ -165,7 +165,7 @@ describe("the three-way rule", () => {
           expect({
             lost: written.filter(([path, content]) => busy.look(path) !== content),
             silent: dropped.filter(([path]) => !lineage(path).some((one) => conflicts.has(one))),
-            repeated: busy.upload(local).steps,
+            repeated: busy.upload(local).edits,
             idle: [...idle.tree].sort(),
           }).toEqual({ lost: [], silent: [], repeated: [], idle: [...local].sort() });
         }
@@ -188,7 +188,7 @@ describe("a file with secrets that an earlier upload has brought", () => {
     const agent = new Agent();
     agent.upload(before);
     agent.task(written);
-    const { steps, conflicts } = agent.upload(after, { ...WITHDRAWN, computer: "ci" });
+    const { edits: steps, conflicts } = agent.upload(after, { ...WITHDRAWN, computer: "ci" });
 
     expect([steps, conflicts.size]).toMatchObject([[{ path: "app/ignored/.env", withdraws }], 0]);
     expect(agent.tree).toEqual(after);
@@ -201,7 +201,7 @@ describe("a file with secrets that an earlier upload has brought", () => {
     agent.task({ "ignored/.env": "2" });
     agent.upload(emptied, { withdrawn });
 
-    expect([agent.tree, agent.upload(emptied, { withdrawn }).steps]).toEqual([emptied, []]);
+    expect([agent.tree, agent.upload(emptied, { withdrawn }).edits]).toEqual([emptied, []]);
   });
 
   it("is not confused with a file that a task has created", () => {
@@ -209,6 +209,6 @@ describe("a file with secrets that an earlier upload has brought", () => {
     agent.upload(after);
     agent.task({ "ignored/.env": "2" });
 
-    expect(agent.upload(after, WITHDRAWN).steps).toEqual([]);
+    expect(agent.upload(after, WITHDRAWN).edits).toEqual([]);
   });
 });

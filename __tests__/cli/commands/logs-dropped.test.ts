@@ -1,11 +1,14 @@
 import { command } from "../../../cli/commands/logs";
-import { keptLines } from "../../../cli/commands/logs/kept-lines";
+import { storedLines } from "../../../cli/commands/logs/stored-lines";
 import { cluster } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { warn } from "../../../client/terminal/print";
 import { answerRequests } from "../../support/fake-launcher";
 
-jest.mock("../../../cli/commands/logs/kept-lines", () => ({ keptLines: jest.fn(), lastOfEach: () => [] }));
+jest.mock("../../../cli/commands/logs/stored-lines", () => ({
+  storedLines: jest.fn(),
+  lastOfEach: () => [],
+}));
 jest.mock("../../../client/cluster/chosen-cluster");
 jest.mock("../../../client/cluster/jobs", () => ({ jobNames: async () => [] }));
 jest.mock("../../../client/cluster/launcher/sessions");
@@ -13,7 +16,7 @@ jest.mock("../../../client/terminal/print");
 
 it("logs --since says why a service whose output is dropped has written nothing", async () => {
   jest.mocked(cluster).mockResolvedValue({ masters: ["master"] } as unknown as DeployedCluster);
-  jest.mocked(keptLines).mockResolvedValue([]);
+  jest.mocked(storedLines).mockResolvedValue([]);
   const declarations = [{ name: "web", spec: { container: { dropsOutput: true } } }, { name: "db" }];
   const status = declarations.map(({ name }) => ({ service: name }));
   answerRequests((request) => ({ status, declarations })[request as string]);

@@ -1,5 +1,5 @@
 import { withoutExecutor } from "../../../cli/commands/logs/executor-lines";
-import { mergeByTime } from "../../../cli/commands/logs/kept-lines";
+import { mergeByTime } from "../../../cli/commands/logs/stored-lines";
 
 describe("kept logs", () => {
   it("of several agents are sorted by time, and lines of one moment stay in their order", () => {

@@ -1,13 +1,13 @@
 import { firstLine } from "../../../client/cluster/ssh/stream";
 import { synthesizedProject } from "../../../client/cluster/chosen-cluster";
-import { askJobs } from "../../../client/cluster/jobs";
-import { askReplicas } from "../../../client/cluster/replicas";
+import { queryJobs } from "../../../client/cluster/jobs";
+import { queryReplicas } from "../../../client/cluster/replicas";
 import { startVolumeData, switchData, unpack } from "../../../client/cluster/volumes/volume-data";
 import { stopForOperation } from "../../../client/cluster/volumes/volume-users";
 import { command } from "../../../cli/commands/move-data";
 import type { DataLoss } from "../../../lib/contracts/data-losses";
-import { hasDataRecord, lostData } from "../../../cli/deploy/kept-data";
-import { applyKeepingMachines } from "../../../cli/deploy/machines/machine-stack";
+import { hasDataRecord, lostData } from "../../../cli/deploy/data-guard";
+import { applyPreservingMachines } from "../../../cli/deploy/machines/machine-stack";
 import { readProject, readStack } from "../../../client/stacks/stack-files";
 import { StackRunner } from "../../../client/terraform/stack-runner";
 import { rule } from "./safety-rules";
@@ -22,7 +22,7 @@ jest.mock("../../../client/cluster/volumes/volume-lock", () =>
   jest.requireActual("../../support/free-volumes"),
 );
 jest.mock("../../../client/cluster/volumes/volume-users");
-jest.mock("../../../cli/deploy/kept-data");
+jest.mock("../../../cli/deploy/data-guard");
 jest.mock("../../../cli/deploy/machines/machine-stack");
 jest.mock("../../../client/stacks/stack-files");
 jest.mock("../../../client/terminal/print");
@@ -59,8 +59,8 @@ async function moveData(losses: readonly DataLoss[], changes: readonly object[] 
   jest.mocked(StackRunner).open.mockReturnValue({ template: TEMPLATE, hasServices: true, withPlan } as never);
   jest.mocked(hasDataRecord).mockReturnValue(true);
   jest.mocked(lostData).mockResolvedValue(losses.map((loss) => ({ ...loss, cluster: "home" })));
-  jest.mocked(askJobs).mockResolvedValue({ jobs: [] } as never);
-  jest.mocked(askReplicas).mockReturnValue([
+  jest.mocked(queryJobs).mockResolvedValue({ jobs: [] } as never);
+  jest.mocked(queryReplicas).mockReturnValue([
     { service: "db", task: "db-1", mesos: [{}], volumes: [{ name: "data", subPath: "volumes/logs" }] },
     { service: "web", task: "web-1", mesos: [{}] },
     { service: "web", task: "web-2", mesos: [{}] },
@@ -88,7 +88,7 @@ async function moveData(losses: readonly DataLoss[], changes: readonly object[] 
     rule("a service stops only once its data is in the volume", Object.keys(db.folders).length > 0);
     db.isStopped = name === "db";
   });
-  jest.mocked(applyKeepingMachines).mockImplementation(async (_, { targets }) => {
+  jest.mocked(applyPreservingMachines).mockImplementation(async (_, { targets }) => {
     if (targets?.includes("null_resource.offer")) db.hasVolume = true;
     rule("the other deploys need the volume", db.hasVolume);
     if (targets?.includes(CHECK.address)) db.isChecked = true;

@@ -45,7 +45,7 @@ async function restoreDisk({ kept = true, migration = undefined as string | unde
     .mockImplementation((_cluster, _services, _volumes, change) =>
       change(async () => void (db.runs = false)).finally(() => (db.runs = true)),
     );
-  jest.mocked(machineStack.applyKeepingMachines).mockImplementation(async (_folder, _options, options) => {
+  jest.mocked(machineStack.applyPreservingMachines).mockImplementation(async (_folder, _options, options) => {
     await options?.before?.();
     rule("no service runs while its disk is replaced", !db.runs);
     db.disk = "vol-2";

@@ -10,7 +10,7 @@ import { summarize } from "../../../cli/deploy/summary";
 import type { Declarations } from "../../../cli/deploy/summary/declarations";
 import { tasksOf } from "../../../cli/deploy/summary/tasks";
 import { readStack } from "../../../client/stacks/stack-files";
-import { type Template, allStepsOf } from "../../../client/stacks/template";
+import { type Template, allLocalProvisionersOf } from "../../../client/stacks/template";
 import type { PlannedStack, PlanScope, StackRunner } from "../../../client/terraform/stack-runner";
 import { withKnownImages } from "../../compose/known-images";
 import { writeProject } from "../../compose/projects";
@@ -18,8 +18,8 @@ import { type TerraformProject, terraformProject } from "../../support/terraform
 
 let mockDeployed: Declarations;
 jest.mock("../../../cli/deploy/summary/masters", () => ({
-  askMasters: async () => new Map([["home", mockDeployed]]),
-  clustersToAsk: () => [],
+  fetchDeclarations: async () => new Map([["home", mockDeployed]]),
+  clustersToQuery: () => [],
 }));
 
 let project: TerraformProject;
@@ -111,7 +111,7 @@ it("takes all changes of the application, and none of the other", async () => {
   ]);
   expect(summary.pending).toHaveLength(5);
   expect(changed(part)).not.toMatch(/Second|shop-live/);
-  const builds = allStepsOf(part.template).flatMap((step) =>
+  const builds = allLocalProvisionersOf(part.template).flatMap((step) =>
     step.name === "try-builds" ? [JSON.stringify(step.input.builds)] : [],
   );
   expect(builds).toEqual([expect.not.stringContaining("shop-live")]);

@@ -4,7 +4,7 @@ import { MesosTask } from "../../../lib/workloads/mesos-task";
 import { ownOutputs } from "../../../client/cluster/outputs/cluster-outputs";
 import { StackPlanner } from "../../../cli/deploy/plan-stack";
 import type { Session } from "../../../cli/deploy/session";
-import { askCluster } from "../../../cli/deploy/summary/masters";
+import { queryCluster } from "../../../cli/deploy/summary/masters";
 import { outputsInLocalState } from "../../../client/stacks/local-state";
 import type { StackRunner } from "../../../client/terraform/stack-runner";
 import { importedCluster } from "../../support/stacks";
@@ -27,7 +27,7 @@ it("a deploy asks the masters while it plans, and again only after an apply or a
   fs.mkdirSync(planned.folder, { recursive: true });
   fs.writeFileSync(join(planned.folder, "cdk.tf.json"), JSON.stringify(template));
   jest.mocked(outputsInLocalState).mockReturnValue(template.output);
-  const ask = jest.mocked(askCluster).mockResolvedValue(new Map());
+  const ask = jest.mocked(queryCluster).mockResolvedValue(new Map());
   const session = { project, all: [planned], stop: new AbortController() } as unknown as Session;
   const planner = new StackPlanner(session, { stacks: [], services: new Map() }, {});
   const runner = { ...planned, plan: async () => planned } as unknown as StackRunner;
@@ -43,7 +43,7 @@ it("a deploy asks the masters while it plans, and again only after an apply or a
 
   for (const output of ownOutputs(template.output ?? {})) {
     const masters = output.masters.map((one) => ({ ...one, instance_id: "successor" }));
-    await planner.moves.askOnce({ ...output, masters }, planned.folder);
+    await planner.moves.queryOnce({ ...output, masters }, planned.folder);
   }
   expect(ask).toHaveBeenCalledTimes(3);
 });

@@ -21,7 +21,7 @@ const stack = (more: Partial<Belongings> = {}): Belongings => ({
   owner: owner(""),
   declared: ["web"],
   recorded: [],
-  kept: [],
+  retained: [],
   ...more,
 });
 
@@ -49,7 +49,7 @@ describe("the leftovers of a stack", () => {
   });
 
   it("keep the data that the program keeps now", () => {
-    expect(found(stack({ kept: ["data"] }), { volumes: [volume("data")] })).toEqual(["data keep"]);
+    expect(found(stack({ retained: ["data"] }), { volumes: [volume("data")] })).toEqual(["data keep"]);
   });
 
   it.each([

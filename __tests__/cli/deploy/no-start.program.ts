@@ -1,9 +1,9 @@
 /** `deploy --no-start`. The real Terraform plans and applies it, without the scripts. The tests build on each other. */
-import type { StepName } from "../../../lib/contracts/provisioner-inputs";
+import type { ProvisionerName } from "../../../lib/contracts/provisioner-inputs";
 import { TerraformStack } from "cdktf";
 import { ComposeApplication, HostCluster } from "../../../lib";
 import { declaredIn } from "../../../cli/deploy/declared-services";
-import { dependencySteps } from "../../../cli/commands/run/dependencies";
+import { orderedDependencies } from "../../../cli/commands/run/dependencies";
 import { choiceOf } from "../../../cli/deploy/chosen-services";
 import { nextCommands } from "../../../cli/deploy/deploy";
 import { refuseMoreThanTasks } from "../../../cli/deploy/other-profiles";
@@ -13,7 +13,7 @@ import { type DeployPlan, summarize } from "../../../cli/deploy/summary";
 import { changesOf } from "../../../cli/deploy/summary/changes";
 import type { Declaration } from "../../../cli/deploy/summary/declarations";
 import { readStack } from "../../../client/stacks/stack-files";
-import { stepInput, type Template } from "../../../client/stacks/template";
+import { provisionerInput, type Template } from "../../../client/stacks/template";
 import type { PlannedStack, PlanScope, StackRunner } from "../../../client/terraform/stack-runner";
 import { withKnownImages } from "../../compose/known-images";
 import { writeProject } from "../../compose/projects";
@@ -21,8 +21,8 @@ import { type TerraformProject, terraformProject } from "../../support/terraform
 
 const mockDeployed = new Map<string, Declaration>();
 jest.mock("../../../cli/deploy/summary/masters", () => ({
-  askMasters: async () => new Map([["home", mockDeployed]]),
-  clustersToAsk: () => [],
+  fetchDeclarations: async () => new Map([["home", mockDeployed]]),
+  clustersToQuery: () => [],
 }));
 
 let project: TerraformProject;
@@ -86,8 +86,8 @@ function actions(planned: DeployPlan): string[] {
   return [...services, ...jobs].map(({ action, name }) => `${action} ${name.replace("shop-", "")}`);
 }
 
-const callsOf = <Name extends StepName>({ plan = {}, template }: DeployPlan, name: Name) =>
-  changesOf(plan, template).flatMap((one) => (one.action && stepInput(one.block, name)) ?? []);
+const callsOf = <Name extends ProvisionerName>({ plan = {}, template }: DeployPlan, name: Name) =>
+  changesOf(plan, template).flatMap((one) => (one.action && provisionerInput(one.block, name)) ?? []);
 
 const apply = async () => expect(await project.stack("test").apply("test.plan")).toMatchObject({ code: 0 });
 
@@ -142,7 +142,7 @@ it("changes and removes nothing that runs, and adds a service of another profile
 });
 
 it("gives run the dependencies of that service in their order, and awaits only those with a condition", () => {
-  const steps = dependencySteps("shop-setup", declaredIn("test", first));
+  const steps = orderedDependencies("shop-setup", declaredIn("test", first));
 
   expect(
     steps.map(({ service, isAwaited }) => `${isAwaited ? "await" : "start"} ${service.slice(5)}`).join(", "),

@@ -2,7 +2,7 @@ import { type TerraformStack, TerraformVariable } from "cdktf";
 
 import { MesosJob } from "../../../lib/workloads/jobs/mesos-job";
 import { MesosTask } from "../../../lib/workloads/mesos-task";
-import { applyKeepingMachines } from "../../../cli/deploy/machines/machine-stack";
+import { applyPreservingMachines } from "../../../cli/deploy/machines/machine-stack";
 import { type EditOptions, effectLines, refuseEdits } from "../../../cli/deploy/machines/other-edits";
 import { scriptEvent } from "../../../cli/deploy/progress/tracker";
 import type { Template } from "../../../client/stacks/template";
@@ -89,7 +89,7 @@ test("a refused plan stops no task", async () => {
   const before = jest.fn();
 
   await expect(
-    applyKeepingMachines(runner as unknown as StackRunner, {}, { edits: {}, before }),
+    applyPreservingMachines(runner as unknown as StackRunner, {}, { edits: {}, before }),
   ).rejects.toThrow("--with-edits");
   expect(before).not.toHaveBeenCalled();
 });

@@ -3,7 +3,7 @@ import { planPart } from "../../../cli/deploy/part";
 import { StackPlanner } from "../../../cli/deploy/plan-stack";
 import type { Session } from "../../../cli/deploy/session";
 import type { Declaration } from "../../../cli/deploy/summary/declarations";
-import { askMasters } from "../../../cli/deploy/summary/masters";
+import { fetchDeclarations } from "../../../cli/deploy/summary/masters";
 import type { StackRunner } from "../../../client/terraform/stack-runner";
 import { withKnownImages } from "../../compose/known-images";
 import { writeProject } from "../../compose/projects";
@@ -13,7 +13,7 @@ import { planOf, synthesized } from "./summary/plans";
 jest.mock("../../../cli/deploy/part", () => ({ planPart: jest.fn() }));
 jest.mock("../../../cli/deploy/summary/masters", () => ({
   ...jest.requireActual<object>("../../../cli/deploy/summary/masters"),
-  askMasters: jest.fn(),
+  fetchDeclarations: jest.fn(),
 }));
 
 const files = [
@@ -36,7 +36,7 @@ it.each([
     ...planOf(template, template, { tainted: /\.Blog_web_/ }),
   };
   const declarations = new Map([["blog-worker", { isUndone: true } as Declaration]]);
-  jest.mocked(askMasters).mockResolvedValue(new Map([["demo", declarations]]));
+  jest.mocked(fetchDeclarations).mockResolvedValue(new Map([["demo", declarations]]));
   const part = jest.mocked(planPart).mockClear().mockResolvedValue(planned);
   const plan = jest.fn().mockResolvedValue(planned);
   const session = { all: [], stop: new AbortController() } as unknown as Session;

@@ -1,4 +1,4 @@
-import type { AskAll } from "../../../client/cluster/data-guard";
+import type { QueryAll } from "../../../client/cluster/data-guard";
 import { stackPart } from "../../../cli/deploy/part/stack-part";
 import { blockOf } from "../../../cli/deploy/part/dependencies";
 import { plannedCommits, refuseOlderCommits } from "../../../cli/deploy/planned-commits";
@@ -58,7 +58,7 @@ async function refusalOf(deployed: readonly string[], newer: string): Promise<st
   const commits = await plannedCommits(
     { name: "test", folder: ".", lines: [], plan, template },
     included,
-    () => (async (_: string, { names }: { names: string[] }) => [liveCommits(names, newer)]) as AskAll,
+    () => (async (_: string, { names }: { names: string[] }) => [liveCommits(names, newer)]) as QueryAll,
   );
   expect(commits?.commits).toMatchObject([commit]);
   return commits?.refusal;

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { LocalBackend, TerraformStack } from "cdktf";
 import { ComposeApplication, type ComposeApplicationProps, HostCluster } from "../../../lib";
 import { choiceOf } from "../../../cli/deploy/chosen-services";
-import { lostData } from "../../../cli/deploy/kept-data";
+import { lostData } from "../../../cli/deploy/data-guard";
 import { lossText } from "../../../lib/contracts/data-losses";
 import { StackPlanner } from "../../../cli/deploy/plan-stack";
 import type { Session } from "../../../cli/deploy/session";
@@ -16,9 +16,9 @@ import { writeProject } from "../../compose/projects";
 import { type TerraformProject, terraformProject } from "../../support/terraform";
 
 jest.mock("../../../cli/deploy/summary/masters", () => ({
-  askMasters: async () => new Map(),
-  askAll: () => async () => [],
-  clustersToAsk: () => [],
+  fetchDeclarations: async () => new Map(),
+  queryAll: () => async () => [],
+  clustersToQuery: () => [],
 }));
 
 let project: TerraformProject;

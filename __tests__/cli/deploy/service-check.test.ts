@@ -2,9 +2,9 @@ import { MesosJob } from "../../../lib/workloads/jobs/mesos-job";
 import { MesosTask } from "../../../lib/workloads/mesos-task";
 import type { ReplicaStatus, TaskStatus } from "../../../client/cluster/replicas";
 import { unchangedIn } from "../../../cli/deploy/service-check";
-import type { MasterAnswer } from "../../../cli/deploy/service-check/ask-masters";
+import type { MasterResponse } from "../../../cli/deploy/service-check/query-masters";
 import { settle } from "../../../cli/deploy/service-check/settle";
-import { type Advice, verdictOf } from "../../../cli/deploy/service-check/verdict";
+import { type Advice, checkReport } from "../../../cli/deploy/service-check/report";
 import type { Template } from "../../../client/stacks/template";
 import { importedCluster } from "../../support/stacks";
 import { planOf, synthesized } from "./summary/plans";
@@ -34,7 +34,7 @@ const running = (task: Partial<TaskStatus> = {}): Partial<ReplicaStatus> => ({
 const DOWN = { why: "Command exited with status 1" };
 
 /** The answer of a real launcher, with the state that Mesos has of its replicas. */
-async function answerOf(master: TestMaster, state = running()): Promise<MasterAnswer> {
+async function answerOf(master: TestMaster, state = running()): Promise<MasterResponse> {
   return {
     name: "master-1",
     replicas: (await master.request("status", {})).result.map((one) => ({ ...one, ...state })),
@@ -45,17 +45,17 @@ async function answerOf(master: TestMaster, state = running()): Promise<MasterAn
 
 /** Checks a program in simulated time. */
 async function check(
-  answersAt: (seconds: number) => (MasterAnswer | Promise<MasterAnswer>)[],
+  answersAt: (seconds: number) => (MasterResponse | Promise<MasterResponse>)[],
   template = PROGRAM,
 ) {
   let seconds = 0;
   const outcome = await settle(unchangedIn({ template }), {
-    ask: () => Promise.all(answersAt(seconds).map(async (answer) => answer)),
+    query: () => Promise.all(answersAt(seconds).map(async (answer) => answer)),
     now: () => seconds,
     sleep: async (more) => void (seconds += more),
     report: () => undefined,
   });
-  return { ...verdictOf(outcome, ADVICE), seconds };
+  return { ...checkReport(outcome, ADVICE), seconds };
 }
 
 const QUIET = { notes: [], problems: [], next: [], seconds: 0 };
@@ -164,7 +164,7 @@ test("a deploy fails at once if the masters have lost its tasks, or have another
   ]);
 });
 
-test.each<[Partial<MasterAnswer>, RegExp, string, number]>([
+test.each<[Partial<MasterResponse>, RegExp, string, number]>([
   [{ fault: "unreachable", error: "refused" }, /cannot be reached: refused\n +Start it/, "deploy", 0],
   [{ fault: "changed-host-key", error: "run accept-host-key" }, /run accept-host-key$/, "deploy", 0],
   [{ fault: "blank" }, /none of the cluster's files/, "recover", 0],
@@ -187,7 +187,7 @@ test.each<[Partial<MasterAnswer>, RegExp, string, number]>([
 });
 
 test("a deploy waits for an election", async () => {
-  const electing: MasterAnswer = { name: "master-1", fault: "no-leader" };
+  const electing: MasterResponse = { name: "master-1", fault: "no-leader" };
 
   expect(await check((now) => [now < 20 ? electing : answerOf(master)])).toEqual({ ...QUIET, seconds: 20 });
 });

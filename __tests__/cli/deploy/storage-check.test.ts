@@ -5,13 +5,13 @@ import { VOLUMES_OUTPUT } from "../../../lib/contracts/terraform-names";
 import { MesosTask } from "../../../lib/workloads/mesos-task";
 import { onEach } from "../../../client/cluster/ssh/run";
 import { checkServices } from "../../../cli/deploy/service-check";
-import { askWhatRuns } from "../../../cli/deploy/service-check/ask-masters";
+import { fetchRunning } from "../../../cli/deploy/service-check/query-masters";
 import { importedCluster } from "../../support/stacks";
 import { temporaryDirectory } from "../../simulation/rehearsal/support";
 import { planOf, synthesized } from "./summary/plans";
 
 jest.mock("../../../client/cluster/ssh/run");
-jest.mock("../../../cli/deploy/service-check/ask-masters");
+jest.mock("../../../cli/deploy/service-check/query-masters");
 jest.mock("../../../client/terminal/print");
 
 const { directory: folder, remove } = temporaryDirectory();
@@ -40,7 +40,7 @@ async function failure(stdout: string, { db, only, isNew }: Scene = {}): Promise
   const mesos = [{ framework: "F-1", state: "TASK_RUNNING", agent: "10.0.0.5", well: true }];
   const replica = (service: string) => ({ task: `${service}-1`, service, unit: "active", mesos });
   const replicas = [{ ...replica("db"), volumes: [{ name: "rows" }], ...db }, replica("web")];
-  jest.mocked(askWhatRuns).mockResolvedValue([{ name: "master-1", replicas }] as never);
+  jest.mocked(fetchRunning).mockResolvedValue([{ name: "master-1", replicas }] as never);
   jest
     .mocked(onEach)
     .mockImplementation((_, hosts) =>

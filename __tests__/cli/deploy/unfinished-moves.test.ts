@@ -2,7 +2,7 @@ import { TerraformStack } from "cdktf";
 
 import { type Claim, writeClaims } from "../../../machines/launcher/commands/owners";
 import { MesosJob } from "../../../lib/workloads/jobs/mesos-job";
-import { Launcher } from "../../../lib/deployment/launcher";
+import { TaskRegistry } from "../../../lib/deployment/task-registry";
 import { MesosTask } from "../../../lib/workloads/mesos-task";
 import { leftRemarks } from "../../../client/cluster/left-tasks";
 import { applyLine } from "../../../client/terraform/apply-line";
@@ -23,7 +23,7 @@ function declare(stack: TerraformStack, level = "info"): void {
 const [BOTH, EMPTY] = [synthesized(declare), synthesized(importedCluster)];
 const MOVED = synthesized((stack) => {
   declare(new TerraformStack(stack.node.root, "other"));
-  Launcher.of(importedCluster(stack)).files.upload();
+  TaskRegistry.of(importedCluster(stack)).files.upload();
 });
 
 const programOf = (test = BOTH, other = EMPTY) =>
@@ -121,7 +121,7 @@ test("the progress of a task that moves away neither stops nor removes it", () =
   const tell = (text: string) => void printed.push(text);
   const tracker = new Tracker(
     planned,
-    { tell, changed: ({ name, step }) => tell(`${name}: ${step}`) },
+    { tell, changed: ({ name, phase: step }) => tell(`${name}: ${step}`) },
     () => 0,
   );
   const teardown = planned.plan.resource_changes?.find(({ address }) => address.endsWith('["web"]'));

@@ -15,7 +15,7 @@ import {
   type Block,
   constructPaths,
   resourcesOf,
-  stepInput,
+  provisionerInput,
   type Template,
 } from "../../../client/stacks/template";
 import { declaredUserData, userDataConfig } from "../../../client/stacks/user-data";
@@ -74,7 +74,7 @@ it("the first apply has the volumes and the launcher, and the rules of firewalls
 it("a stopped service and a finished job leave the same state as in any deploy", () => {
   const variant = withoutRepeats(template, [plan]);
 
-  expect(stepInput(blockOf(variant, "Plain/Resource"), "install-service")?.staysStopped).toBe(true);
+  expect(provisionerInput(blockOf(variant, "Plain/Resource"), "install-service")?.staysStopped).toBe(true);
   expect(blockOf(variant, "Nightly/Run").provisioner).toBeUndefined();
   expect(allResourcesOf(variant).map(({ args }) => args.triggers)).toEqual(
     allResourcesOf(template).map(({ args }) => args.triggers),

@@ -1,13 +1,13 @@
 /** A model of what the steps of a migration do to a cluster. Each step fails the test if it would lose something at that time. */
 import { resourcesOf } from "../../../cli/deploy/summary/changes";
-import { type Block, stepInput, type Template } from "../../../client/stacks/template";
+import { type Block, provisionerInput, type Template } from "../../../client/stacks/template";
 import { archiveName, MIGRATION_FOLDER, type OldStack } from "../../../cli/migration/facts";
 import { planSurveyed } from "../../../cli/migration/plan-surveyed";
 import { HALTED } from "../../../cli/migration/journal";
 import { readFacts, type Survey } from "../../../cli/migration/read-facts";
 import { type Files, launcherRoot } from "../../../cli/migration/read-tasks";
 import { withoutRepeats } from "../../../cli/migration/stack-parts";
-import { type MachineWork, migrateAll, type StackWork } from "../../../cli/migration/steps";
+import { type MachineWork, migrateAll, type StackWork } from "../../../cli/migration/phases";
 import { measure, type Upgraded } from "./recorded";
 
 /** The end of a process that was killed. */
@@ -140,8 +140,8 @@ export class World {
         for (const resource of resourcesOf(
           withoutRepeats({ resource: { null_resource: tasksIn(template) } }, plans),
         )) {
-          const job = stepInput(resource.block, "run-job")?.name;
-          const { name: service, staysStopped } = stepInput(resource.block, "install-service") ?? {};
+          const job = provisionerInput(resource.block, "run-job")?.name;
+          const { name: service, staysStopped } = provisionerInput(resource.block, "install-service") ?? {};
           if (job !== undefined) this.ran.add(job);
           if (service === undefined || this.completed.has(service)) continue;
           // An installation returns to the declared number.

@@ -3,7 +3,7 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 import { App, TerraformStack } from "cdktf";
 import * as library from "../../../lib";
-import { Launcher } from "../../../lib/deployment/launcher";
+import { TaskRegistry } from "../../../lib/deployment/task-registry";
 import { forwardings } from "../../../lib/task/properties/published-port";
 import { composeSource } from "../../../cli/new-project/compose-source";
 import type { Surroundings } from "../../../cli/new-project/surroundings";
@@ -30,7 +30,7 @@ async function create(folder: string, flags = "", ask?: Surroundings["ask"], add
   const program = fs.readFileSync(join(project, "main.ts"), "utf8").replace(/^(?:import|app\.synth).*/gm, "");
   const names = { ...library, TerraformStack, App: App.bind(null, { outdir: join(project, "out") }) };
   const run = new Function(...Object.keys(names), `${program} ${added} return cluster;`);
-  const { specs, exposure } = Launcher.of(run(...Object.values(names)));
+  const { specs, exposure } = TaskRegistry.of(run(...Object.values(names)));
   return {
     output: [...lines, ...plan.notes, ...plan.todos].join("\n"),
     routes: specs.flatMap(({ taskName, routes }) => routes.map(({ port }) => `${taskName}:${port}`)),

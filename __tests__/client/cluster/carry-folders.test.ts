@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { onEach } from "../../../client/cluster/ssh/run";
 import { carryFolders } from "../../../client/cluster/volumes/carry-folders";
-import { askVolumes, type SeenVolume } from "../../../client/cluster/volumes/volume-states";
+import { queryVolumes, type SeenVolume } from "../../../client/cluster/volumes/volume-states";
 import { stopUsers, usersOf } from "../../../client/cluster/volumes/volume-users";
 import { answerRequests } from "../../support/fake-launcher";
 
@@ -32,7 +32,7 @@ beforeEach(() => {
 
 test("an agent's tasks move before its databases stop, as their successors may need them", async () => {
   jest
-    .mocked(askVolumes)
+    .mocked(queryVolumes)
     .mockResolvedValueOnce(volumes as SeenVolume[])
     .mockResolvedValue([]);
   jest.mocked(onEach).mockResolvedValue([{ host: "", status: 0, stdout: "10.0.16.4\n", stderr: "" }]);

@@ -1,5 +1,5 @@
 /** The guard on data, with the manifests of a real launcher. */
-import { type AskAll, judgeData, nextManifest, withManifests } from "../../../client/cluster/data-guard";
+import { type QueryAll, evaluateData, nextManifest, withManifests } from "../../../client/cluster/data-guard";
 import type { ServiceData } from "../../../lib/contracts/data-losses";
 import { handOverFile } from "../../../machines/launcher/hand-over/files";
 import { definitionOf } from "../../launcher/support/mesos-state";
@@ -18,7 +18,7 @@ const entry = (task: string, folder: string, volume = "data"): ServiceData => ({
 let master: TestHost;
 beforeEach(() => (master = new TestHost()));
 
-const ask: AskAll = async (request, params) => [await master.on("master", request, params)];
+const ask: QueryAll = async (request, params) => [await master.on("master", request, params)];
 
 async function deploy(owner: typeof SHOP, ...services: ServiceData[]): Promise<void> {
   const manifest = nextManifest((await ask("manifests", {})).flat(), owner, services);
@@ -27,7 +27,7 @@ async function deploy(owner: typeof SHOP, ...services: ServiceData[]): Promise<v
 
 /** The folders that a deploy of the stack would leave behind. */
 async function lost(before: ServiceData[], after: ServiceData[], owner = SHOP): Promise<unknown[]> {
-  const { losses } = judgeData(await withManifests({ before, after, earlier: [] }, owner, ask));
+  const { losses } = evaluateData(await withManifests({ before, after, earlier: [] }, owner, ask));
   return losses.map(({ from }) => from?.folder);
 }
 
@@ -111,5 +111,5 @@ describe("a running service that the state lacks", () => {
 it("the state decides alone if no master answers", async () => {
   const records = { before: [DB], after: [entry("db", "new")], earlier: [] };
 
-  expect(judgeData(await withManifests(records, SHOP, async () => [])).losses).toHaveLength(1);
+  expect(evaluateData(await withManifests(records, SHOP, async () => [])).losses).toHaveLength(1);
 });

@@ -1,5 +1,5 @@
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
-import { askJobs, type JobState } from "../../../client/cluster/jobs";
+import { queryJobs, type JobState } from "../../../client/cluster/jobs";
 import { LauncherError } from "../../../client/cluster/launcher/session";
 import { declaredReplicas, type ReplicaStatus } from "../../../client/cluster/replicas";
 import { onHost } from "../../../client/cluster/ssh/run";
@@ -30,7 +30,7 @@ it("stops all jobs and services of a volume, waits for their end, and starts the
   const running = new Set(ALL);
   let runningAtWait: Set<string> | undefined;
   jest.mocked(declaredReplicas).mockResolvedValue([...replicas, ...replicas] as unknown as ReplicaStatus[]);
-  jest.mocked(askJobs).mockResolvedValue({ jobs: jobs as unknown as JobState[] });
+  jest.mocked(queryJobs).mockResolvedValue({ jobs: jobs as unknown as JobState[] });
   jest.mocked(volumeData).mockImplementation(async (_cluster, _host, step) => {
     if (step === "await-end") runningAtWait = new Set(running);
     return "";
@@ -56,7 +56,7 @@ it.each([
   ["no-launcher", true],
   ["failed", false],
 ] as const)("a master that answers a start with %s is taken for a new one: %s", async (code, isNew) => {
-  jest.mocked(askJobs).mockResolvedValue({ jobs: [] });
+  jest.mocked(queryJobs).mockResolvedValue({ jobs: [] });
   answerRequests((request, _, host) => {
     if (request === "start") throw new LauncherError(host, code, "no");
   });

@@ -12,7 +12,7 @@ import type { ReplicaStatus } from "../../../client/cluster/replicas";
 import { machineNamed } from "../../../cli/commands/replace";
 import { allowingLoss, volumesIn } from "../../../client/cluster/volumes/deployed-volumes";
 import { refuseShared } from "../../../cli/commands/move-data/declared-volumes";
-import { lacksRoom, mayRestart } from "../../../cli/commands/move-data/make-room";
+import { lacksCapacity, mayRestart } from "../../../cli/commands/move-data/free-capacity";
 import { runningTask } from "../../../cli/commands/move-data/index";
 import { readState, volumeRemarks, volumeTable } from "../../../client/cluster/volumes/volume-states";
 import { eventually, Sandbox } from "../../rootfs/sandbox";
@@ -120,7 +120,7 @@ it("move-data makes room only for tasks with volumes, and only with services of 
 
   expect(
     [replica({ lacks_room: true, volumes: [] }), replica({ lacks_room: true }), replica({ volumes: [] })].map(
-      lacksRoom,
+      lacksCapacity,
     ),
   ).toEqual([true, false, false]);
   expect(images.map((image) => mayRestart(replica({ image })))).toEqual([true, false, false]);

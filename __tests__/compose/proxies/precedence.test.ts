@@ -34,7 +34,7 @@ it("sends each request where the rule with the highest priority does, for 300 se
       priority,
       rank: 0,
       hasTls: false,
-      answer: () => ({ port: priority }),
+      routeFor: () => ({ port: priority }),
       origin: settingOf("rule", { at: { file: "", line: 0 }, value: "" }),
       match: { ...match(), except: pick([[], [], [match()]]) },
     }));

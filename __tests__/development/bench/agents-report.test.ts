@@ -6,7 +6,7 @@ describe("the report of the agents", () => {
   const monitoredMemory = { rssMiB: {}, pssMiB: { ...pssMiB, "mesos-metrics": 11 } };
   const small = { waitSec: 1, memory: { rssMiB: {}, pssMiB }, monitoredMemory };
   const state = { path: "/state", isOfAgents: false, isReusing: false, bytes: 3e6, perSec: 0.25 };
-  const { details, verdicts } = agentsReport({
+  const { details, goals: verdicts } = agentsReport({
     hasMesos: true,
     small,
     agent: { ...small, restShare: units, routeSec: units, updateSec: units, metricsSec: units },

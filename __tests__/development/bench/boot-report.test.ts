@@ -1,4 +1,4 @@
-import { bootTables, bootVerdicts } from "../../../development/bench/boot/boot-report";
+import { bootTables, bootGoals } from "../../../development/bench/boot/boot-report";
 import type { BootRun } from "../../../development/bench/boot/boot-run";
 
 function run(seconds: number): BootRun {
@@ -15,7 +15,7 @@ describe("the report on boots", () => {
     const results = { floorSeconds: 100, ours: run(250), prepared: run(180) };
 
     expect(bootTables(results)).toContain("| from nothing to an open shop | 2.50 × | 1.80 × |");
-    expect(bootVerdicts(results).map(({ reached, met }) => [reached, met])).toEqual([
+    expect(bootGoals(results).map(({ reached, met }) => [reached, met])).toEqual([
       ["2.50", false],
       ["0.40", true],
     ]);

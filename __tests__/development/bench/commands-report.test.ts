@@ -8,7 +8,7 @@ const command = (name: string, growth: number, hasGoal = true) => ({
   many: cost(2 * growth),
 });
 const verdictsOf = (...commands: ReturnType<typeof command>[]) =>
-  commandsFindings(commands, []).verdicts.map(({ goal, reached, met }) => [
+  commandsFindings(commands, []).goals.map(({ goal, reached, met }) => [
     goal.split(" ").at(-1),
     reached,
     met,

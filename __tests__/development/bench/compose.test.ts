@@ -11,7 +11,7 @@ describe("the disruption of a restart", () => {
     id: `${sent}`,
     sent,
     ended,
-    answer,
+    reply: answer,
   });
 
   it("lasts from the first failure to the next answer", () => {
@@ -41,7 +41,7 @@ describe("the report beside Compose", () => {
   const restart = (side: Sample["side"], wait: number, failed: number) =>
     sample("volume-restart", side, wait, { disruption: { requests: 500, failed, twice: 0, wait } });
   const verdicts = (...args: Parameters<typeof composeFindings>) =>
-    composeFindings(...args).verdicts.map(({ reached, met }) => [reached, met]);
+    composeFindings(...args).goals.map(({ reached, met }) => [reached, met]);
 
   it("judges by Compose without ControlPersist, with a goal for each latency", () => {
     const samples = [0, 30, 100].flatMap((latency) => [

@@ -9,7 +9,7 @@ describe("the report of the isolation", () => {
       { withRules: 20, without: 10 },
     ];
 
-    const { details, verdicts } = isolationReport({
+    const { details, goals: verdicts } = isolationReport({
       agents: 50,
       transfers: [{ mtu: 1376, pairs }],
       settings: {

@@ -1,4 +1,4 @@
-import { launchTables, launchVerdicts, type LaunchResults } from "../../../development/bench/launch-report";
+import { launchTables, launchGoals, type LaunchResults } from "../../../development/bench/launch-report";
 
 describe("the report on launches", () => {
   it("compares every way with ours, and reports connections, the longest chain and each service", () => {
@@ -29,7 +29,7 @@ describe("the report on launches", () => {
   });
 
   it("finds all goals met", () => {
-    expect(launchVerdicts(results()).map(({ reached, met }) => [reached, met])).toEqual([
+    expect(launchGoals(results()).map(({ reached, met }) => [reached, met])).toEqual([
       ["16.0", true],
       ["4.00", true],
       ["1.13", true],
@@ -57,7 +57,7 @@ describe("the report on launches", () => {
       "at most 10 times the time of 10 tasks for 100, 10 at once",
     ],
   ])("misses one goal for %s", (_, changed, goal) => {
-    const missed = launchVerdicts(results(changed)).filter(({ met }) => !met);
+    const missed = launchGoals(results(changed)).filter(({ met }) => !met);
 
     expect(missed.map((verdict) => verdict.goal)).toEqual([goal]);
   });

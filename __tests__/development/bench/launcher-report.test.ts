@@ -1,7 +1,7 @@
 import { launcherFindings } from "../../../development/bench/launcher/launcher-report";
 
 describe("the report on the launcher", () => {
-  const { text, verdicts } = launcherFindings({
+  const { text, goals: verdicts } = launcherFindings({
     isReal: false,
     rest: [
       { tasks: 50, most: 1, share: 0.011, memoryMiB: 130 },

@@ -1,4 +1,4 @@
-import { type SynthResults, synthTables, synthVerdicts } from "../../../development/bench/synth-report";
+import { type SynthResults, synthTables, synthGoals } from "../../../development/bench/synth-report";
 
 describe("the report on synths", () => {
   it("compares every way with ours, and prints the time per agent and per task", () => {
@@ -25,7 +25,7 @@ describe("the report on synths", () => {
   });
 
   it("finds all goals met", () => {
-    expect(synthVerdicts(results(), "stock").map(({ reached, met }) => [reached, met])).toEqual([
+    expect(synthGoals(results(), "stock").map(({ reached, met }) => [reached, met])).toEqual([
       ["20.0", true],
       ["15.0", true],
       ["4.00", true],
@@ -43,7 +43,7 @@ describe("the report on synths", () => {
     ["tasks on a bend", { tasks: [9.7, 150] }, "at most 12 times the time of 100 `MesosTask`s for 1000"],
     ["a thousand tasks too large", { tasks: [2, 513] }, "at most 512 MiB for 1000 `MesosTask`s"],
   ])("misses one goal for %s", (_, changed, goal) => {
-    const missed = synthVerdicts(results(changed), "stock").filter(({ met }) => !met);
+    const missed = synthGoals(results(changed), "stock").filter(({ met }) => !met);
 
     expect(missed.map((verdict) => verdict.goal)).toEqual([goal]);
   });

@@ -1,4 +1,4 @@
-import { updateTables, updateVerdicts } from "../../../development/bench/update/update-report";
+import { updateTables, updateGoals } from "../../../development/bench/update/update-report";
 
 describe("the report on updates", () => {
   const results = {
@@ -18,7 +18,7 @@ describe("the report on updates", () => {
   });
 
   it("judges by the first answer to a customer", () => {
-    expect(updateVerdicts(results).map(({ reached, met }) => [reached, met])).toEqual([
+    expect(updateGoals(results).map(({ reached, met }) => [reached, met])).toEqual([
       ["0.30", true],
       ["0.62", false],
       ["6.30", false],

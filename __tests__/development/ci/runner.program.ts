@@ -231,7 +231,7 @@ describe("the record", () => {
   });
 
   it("gets no row of a stage that cannot run", async () => {
-    const stages = [stage("real", ":", { obstacle: "bring programs" }), stage("b")];
+    const stages = [stage("real", ":", { blocker: "bring programs" }), stage("b")];
 
     expect((await run("--record real b", { stages })).output).toContain("real: not run: bring programs");
     expect(results()).toEqual(["b passed"]);

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import type { NodeVerdict } from "../../../simulation/lab/boot-verdict";
+import type { NodeResult } from "../../../simulation/lab/boot-result";
 import type { LabMachine } from "../../../simulation/lab/machine";
 
 /** The parts of a machine that show why it is not an agent. */
@@ -22,7 +22,7 @@ export async function whyMissing(machine: Examined): Promise<string> {
 }
 
 function problems(json: string): string {
-  const { checks } = JSON.parse(json) as NodeVerdict;
+  const { checks } = JSON.parse(json) as NodeResult;
   const bad = checks.filter(({ outcome }) => outcome !== "ok");
   // the last check of a healthy agent names its master
   return (bad.length > 0 ? bad : checks.slice(-1))

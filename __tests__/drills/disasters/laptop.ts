@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { extractCommit, presentIn, PROGRAMS } from "../../../development/package/extract-commit";
-import { keptKeyPair } from "../../../simulation/aws/account/key-pair";
+import { storedKeyPair } from "../../../simulation/aws/account/key-pair";
 import type { LabPlace } from "../../../simulation/lab/run-lab";
 import type { SimulatedProject } from "../../../simulation/project/simulated-project";
 import { OWN_KEYS } from "../../../simulation/terraform/prepare-connections";
@@ -87,7 +87,7 @@ export function newLaptop(office: Office, release?: string): Laptop {
   for (const [file, lines] of Object.entries(SECRETS))
     fs.writeFileSync(path.join(clone, file), `${lines.join("\n")}\n`, { mode: 0o600 });
   fs.mkdirSync(path.join(home, ".ssh"), { mode: 0o700 });
-  const { publicKey } = keptKeyPair(path.join(home, ".ssh"), path.basename(home));
+  const { publicKey } = storedKeyPair(path.join(home, ".ssh"), path.basename(home));
   const laptop = { office, home, publicKey, folder: path.join(clone, "deploy") };
   install(laptop, release);
   office.simulated.writeEnvironment(path.join(home, "environment.sh"), variablesOf(laptop));

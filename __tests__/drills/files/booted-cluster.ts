@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import * as path from "node:path";
 import type { NodeRole } from "../../../lib/machine/setup/machine-files";
 import type { Lab, LabCommandResult, LabMachine } from "../../../simulation/lab";
-import { keepLogs } from "../../../simulation/lab/machine-logs";
+import { storeLogs } from "../../../simulation/lab/machine-logs";
 import type { LabPlace } from "../../../simulation/lab/run-lab";
 import { nodeSettings } from "../../../simulation/rehearsal/mesos/node-settings";
 import { readSynthesized } from "../../../client/stacks/stack-files";
@@ -117,6 +117,6 @@ export async function join(node: ClusterNode, handed: string, source: string): P
     /opt/cdktf-mesos/bin/node-status --wait ${JOIN_SEC}`;
   const { code, stdout, stderr } = await bash(node, script, handed, ...fileArguments(node.role));
   if (code === 0) return;
-  await keepLogs(node.machine, path.join(source, ".lab/logs/files", node.machine.id));
+  await storeLogs(node.machine, path.join(source, ".lab/logs/files", node.machine.id));
   throw new Error(`lab: machine ${node.machine.id} must become a node, got ${stdout}${stderr}`);
 }

@@ -1,6 +1,6 @@
 import type { Lab } from "../../../simulation/lab";
 import { howToReach } from "../../../simulation/lab/keep-instructions";
-import { keepAllLogs } from "../../../simulation/lab/machine-logs";
+import { storeAllLogs } from "../../../simulation/lab/machine-logs";
 import { openRoutes } from "../../../simulation/lab/open-routes";
 import { inLab, type LabOptions, type LabPlace } from "../../../simulation/lab/run-lab";
 import { stretched } from "../../../simulation/lab/within";
@@ -30,7 +30,7 @@ export function lab({ onlyContainers, prepare, settings, ...needs }: LabNeeds = 
         void (await Promise.all(
           place.lab.machines().map(async ({ id }) => place.lab.machine(id)?.switchOn()),
         )),
-      saveLogs: (folder) => keepAllLogs(place.lab, folder),
+      saveLogs: (folder) => storeAllLogs(place.lab, folder),
       howToReach: async () => {
         if (project === undefined) return [];
         routes ??= await openRoutes(place.lab);

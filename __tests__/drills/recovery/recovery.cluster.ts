@@ -1,6 +1,6 @@
 // A cluster on AWS must recover by itself when its processes, machines and networks fail.
 import { declareOnly } from "../../../development/package/declare-services";
-import { bootVerdict } from "../../../simulation/lab/boot-verdict";
+import { bootResult } from "../../../simulation/lab/boot-result";
 import type { LabPlace } from "../../../simulation/lab/run-lab";
 import { DRILLS } from ".";
 import { ChangingShop, SMALL_SHOP } from "../changes/changing-shop";
@@ -49,5 +49,5 @@ async function deploy(shop: ChangingShop): Promise<void> {
   await shop.deploy();
   shop.cluster.deployEnv = shop.env();
   for (const machine of shop.cluster.all)
-    expect(await bootVerdict(machine)).toMatchObject({ errors: [], node: { ok: true } });
+    expect(await bootResult(machine)).toMatchObject({ errors: [], node: { ok: true } });
 }

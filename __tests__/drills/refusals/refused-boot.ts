@@ -1,7 +1,7 @@
 import { readKey } from "../../../lib/app/settings/read-settings";
 import type { NodeArtifacts } from "../../../lib/machine/setup/machine-artifacts";
 import type { NodeRole } from "../../../lib/machine/setup/machine-files";
-import type { BootVerdict, NodeCheck } from "../../../simulation/lab/boot-verdict";
+import type { BootResult, NodeCheck } from "../../../simulation/lab/boot-result";
 import type { Circumstances } from "../../../simulation/lab/index";
 import { planMachines, withFile } from "./planned-machines";
 import type { Refusal, RefusalWorld } from "./refusal";
@@ -97,7 +97,7 @@ async function withMachine(
 
 function expectRefused(
   machine: RefusedMachine,
-  { errors, node }: BootVerdict,
+  { errors, node }: BootResult,
   check: string,
   says: readonly RegExp[],
 ): void {

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { IMAGE_UPLOADS } from "../../../cli/machine-image/packer-template";
 import { shellWord } from "../../../lib/contracts/shell-word";
-import { bootVerdict, type BootVerdict } from "../../../simulation/lab/boot-verdict";
+import { bootResult, type BootResult } from "../../../simulation/lab/boot-result";
 import type { Circumstances, Lab, LabCommandResult, LabMachine } from "../../../simulation/lab/index";
 import { within } from "../../../simulation/lab/within";
 import { createInstance } from "../create-instance";
@@ -67,10 +67,10 @@ export class RefusedMachine {
    *
    * @throws Error with the end of cloud-init's log, when the time is up
    */
-  public async booted(seconds: number): Promise<BootVerdict> {
+  public async booted(seconds: number): Promise<BootResult> {
     const deadline = Date.now() + seconds * 1000;
     for (;;) {
-      const verdict = await bootVerdict(this.machine);
+      const verdict = await bootResult(this.machine);
       if (verdict !== undefined) return verdict;
       if (Date.now() > deadline) {
         const { stdout } = await this.bash("tail -n 30 /var/log/cloud-init-output.log");

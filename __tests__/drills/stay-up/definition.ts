@@ -17,7 +17,7 @@ export function stayUp(
       agents: AGENTS,
       resources: "cpus:2;mem:4096;ports:[80-80,31000-32000]",
       messageDelaySec: 0.02,
-      patience: { agentTimeoutSec: 3, failOver },
+      timeouts: { agentTimeoutSec: 3, failOver },
     }),
     start: (place) => StayUpCluster.start(place, changes),
     check: async (cluster) => {

@@ -1,7 +1,7 @@
 import { assignmentsFile, servedFile } from "../../../machines/launcher/addresses/address-book";
 import { derivedAddress } from "../../../machines/launcher/addresses/assignments";
 import { AddressPublisher } from "../../../machines/launcher/addresses/publisher";
-import type { Part } from "../../../machines/launcher/daemon/part";
+import type { Controller } from "../../../machines/launcher/daemon/controller";
 import { amendmentFile } from "../../../machines/launcher/model/amendment";
 import { noteRemoval } from "../../../machines/launcher/model/removals";
 import { changeMarks } from "../../../machines/launcher/routes/marks";
@@ -27,7 +27,7 @@ class Master extends ScriptedLauncher {
   public leaving = new Set<string>();
   public rows?: Rows<unknown>;
   public served: string[] = [];
-  public part: Part = new AddressPublisher(this, this);
+  public controller: Controller = new AddressPublisher(this, this);
   public set = (_: string, rows?: Rows<unknown>): void => void (this.rows = rows);
   public setServed = (frameworks: ReadonlySet<string>): void => void (this.served = [...frameworks]);
 
@@ -38,12 +38,12 @@ class Master extends ScriptedLauncher {
 
   public amend(text = '{"address":{"graceSec":10}}'): this {
     this.host.files.put(amendmentFile(this.host, "app"), text);
-    this.part.reload?.("*");
+    this.controller.reload?.("*");
     return this;
   }
 
   public step(): ServiceAddress | undefined {
-    this.part.step();
+    this.controller.reconcile();
     return this.rows?.get("app") as ServiceAddress | undefined;
   }
 
@@ -101,7 +101,7 @@ describe("the targets", () => {
   it("lose a task that has crashed before the view does", async () => {
     await master.see([replica(1), replica(2)]);
 
-    master.part.update?.({ ...(master.view.tasks[0] as Task), state: "TASK_FAILED" });
+    master.controller.update?.({ ...(master.view.tasks[0] as Task), state: "TASK_FAILED" });
 
     expect([master.step(), await master.see([replica(2)])]).toEqual(
       Array(2).fill({ address, targets: [TWO] }),
@@ -111,7 +111,7 @@ describe("the targets", () => {
   it("lose tasks that are stopped, whose connections get the grace period", async () => {
     await master.see([replica(1), replica(2)]);
 
-    master.part.ending?.(master.view.tasks[0] as Task, "");
+    master.controller.ending?.(master.view.tasks[0] as Task, "");
 
     expect(master.step()).toEqual({ address, targets: [TWO], stopping: [ONE] });
     await master.see();
@@ -154,7 +154,7 @@ describe("the address", () => {
     master.host.mesos.read = async () => `other ${address} 1\n`;
     await master.see();
     noteRemoval(master.host, "other", []);
-    master.part = new AddressPublisher(master, master);
+    master.controller = new AddressPublisher(master, master);
 
     await master.amend().see();
 

@@ -72,19 +72,19 @@ describe("bin/api --light", () => {
   it("is answered by the launcher's process, also for a large request", async () => {
     await serve({ isHosted: () => true, run: async (_, params) => JSON.stringify(params).length > 3e6 });
 
-    expect(await connect().ask("is-leading", { text: "ä\u2028".repeat(2e6) } as never)).toBe(true);
+    expect(await connect().request("is-leading", { text: "ä\u2028".repeat(2e6) } as never)).toBe(true);
   });
 
   it("works while that process is down", async () => {
-    expect(await connect().ask("is-leading", {})).toBe(false);
+    expect(await connect().request("is-leading", {})).toBe(false);
   });
 
   it("continues in its own process after a request that needs one", async () => {
     await serve({ run: async () => true });
     const session = connect();
-    await session.ask("ping", {});
+    await session.request("ping", {});
 
-    expect(await Promise.all([session.ask("is-leading", {}), session.ask("ping", {})])).toEqual([
+    expect(await Promise.all([session.request("is-leading", {}), session.request("ping", {})])).toEqual([
       false,
       undefined,
     ]);
@@ -95,6 +95,6 @@ describe("bin/api --light", () => {
     const run = (): Promise<boolean> => new Promise(() => socket.end('{"id":1,"res'));
     (await serve({ isHosted: () => true, run })).on("connection", (one) => (socket = one));
 
-    expect(await connect().ask("is-leading", {})).toBe(false);
+    expect(await connect().request("is-leading", {})).toBe(false);
   });
 });

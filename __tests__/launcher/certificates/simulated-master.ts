@@ -1,4 +1,4 @@
-import { Keeper, uncertified } from "../../../machines/launcher/certificates/keeper";
+import { CertificateController, uncertified } from "../../../machines/launcher/certificates/controller";
 import { Master } from "../../../machines/launcher/certificates/master";
 import { TestHost } from "../support/test-host";
 import { unsignedCertificate } from "./unsigned-certificate";
@@ -56,7 +56,9 @@ export class SimulatedMaster extends TestHost {
   /** Starts the unit, and lets time pass. One more master answers with nonsense. */
   public async keep(seconds: number, other?: SimulatedMaster): Promise<this> {
     const files = ["<html>", other?.files.read(`${this.paths.routes}/public/certificates`) ?? ""];
-    const keeper = new Keeper(this.master, async () => files.map((text) => Buffer.from(text, "latin1")));
+    const keeper = new CertificateController(this.master, async () =>
+      files.map((text) => Buffer.from(text, "latin1")),
+    );
     await Promise.race([keeper.run(), this.clock.pass(seconds)]);
     return this;
   }

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { askMesos } from "../../../machines/runtime/system/mesos-http";
+import { callMesos } from "../../../machines/runtime/system/mesos-http";
 import { TestHost } from "../support/test-host";
 
 describe("an answer of Mesos", () => {
@@ -18,7 +18,7 @@ describe("an answer of Mesos", () => {
     "is whole, and the likely buffer only if it is equal: %s",
     async (path) => {
       const endpoint = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-      const answer = await askMesos(new TestHost(), { endpoint, path, as: "operator", likely });
+      const answer = await callMesos(new TestHost(), { endpoint, path, as: "operator", likely });
 
       expect(answer?.body.toString()).toBe(path.replaceAll("/", ""));
       expect(answer?.body === likely).toBe(path === "/abc/def");

@@ -218,7 +218,7 @@ describe("drain-agent", () => {
 });
 
 describe("relieve-agent", () => {
-  const giveTurn = () => host.files.put(host.paths.rebootTurn, `draining ${ADDRESS} BOOT agent-1\n`);
+  const giveTurn = () => host.files.put(host.paths.rebootLock, `draining ${ADDRESS} BOOT agent-1\n`);
 
   it("moves the tasks, and opens the agent again", async () => {
     giveTurn();

@@ -1,5 +1,5 @@
 import type { ClusterEvent } from "../../../machines/protocol/requests/logs";
-import type { Launcher, Part, Update } from "../../../machines/launcher/daemon/part";
+import type { Launcher, Controller, Update } from "../../../machines/launcher/daemon/controller";
 import { EventReader, EventWriter } from "../../../machines/launcher/events/event-files";
 import { EventRecorder } from "../../../machines/launcher/events/recorder";
 import { readServices } from "../../../machines/launcher/model/declared";
@@ -23,14 +23,14 @@ const FOLDER = "/opt/cdktf-mesos/launcher/events";
 
 let host: TestHost;
 let launcher: { -readonly [K in "host" | "view" | "services"]: Launcher[K] };
-let part: Part;
+let controller: Controller;
 let reader: EventReader;
 
-const restart = () => (part = new EventRecorder(launcher as Launcher));
+const restart = () => (controller = new EventRecorder(launcher as Launcher));
 const web = (options?: TaskOptions, more?: Partial<MasterState>) =>
   masterState([frameworkJson("F-1", taskJson(TASK, options))], more);
 const update = (state: string, more?: Partial<Update>) =>
-  part.update?.({ ...ID, framework: "F-1", state, ...more });
+  controller.update?.({ ...ID, framework: "F-1", state, ...more });
 const recorded = () =>
   reader
     .next()
@@ -42,7 +42,7 @@ async function see(...states: (MasterState | undefined)[]): Promise<string[]> {
     await host.clock.pass(1);
     launcher.view = viewOf(state, host.clock.now());
     launcher.services = readServices(host);
-    part.step();
+    controller.reconcile();
   }
   await host.clock.pass(0);
   return recorded();
@@ -137,7 +137,7 @@ describe("the recorder of events", () => {
   it("records a run that no view has listed", async () => {
     update("TASK_RUNNING");
     launcher.view = viewOf(masterState(), host.clock.now() - 1);
-    part.step();
+    controller.reconcile();
     await host.clock.pass(1);
     update("TASK_FINISHED");
     update("TASK_RUNNING", { framework: "F-2" });
@@ -153,7 +153,7 @@ describe("the recorder of events", () => {
 
   it("says why this launcher has ended a task, once it is gone", async () => {
     await see(web());
-    part.ending?.(launcher.view.tasks[0] as Task, "it is replaced");
+    controller.ending?.(launcher.view.tasks[0] as Task, "it is replaced");
 
     expect(await see(web())).toEqual([]);
     expect(await see(masterState())).toEqual(["ended 10.0.1.1 TASK_KILLED it is replaced"]);
@@ -226,12 +226,12 @@ describe("the recorder of events", () => {
   });
 
   it("records why a task cannot start, and the same again only after it has run", async () => {
-    part.hindered?.(ID, "no room");
+    controller.hindered?.(ID, "no room");
     restart();
-    part.hindered?.(ID, "no room");
+    controller.hindered?.(ID, "no room");
     expect(await see(web())).toEqual(["waiting no room", "started 10.0.1.1"]);
 
-    part.hindered?.(ID, "no room");
+    controller.hindered?.(ID, "no room");
     expect(recorded()).toEqual(["waiting no room"]);
   });
 
@@ -250,7 +250,7 @@ describe("the recorder of events", () => {
     ];
 
     launcher.view = viewOf(state, host.clock.now());
-    part.step();
+    controller.reconcile();
 
     for (const spy of spies) expect(spy).not.toHaveBeenCalled();
   });

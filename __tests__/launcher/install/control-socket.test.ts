@@ -1,5 +1,5 @@
 import { pathsOf } from "../../../machines/runtime/model/paths";
-import { answersWithin } from "../../../machines/launcher/system/control-socket";
+import { respondsWithin } from "../../../machines/launcher/system/control-socket";
 import type { Host } from "../../../machines/runtime/system/ports";
 import { Sandbox } from "../../rootfs/sandbox";
 import { TestHost } from "../support/test-host";
@@ -14,7 +14,7 @@ test("the wait for a launcher that never answers ends at its limit", async () =>
     clock,
   });
 
-  const hasAnswered = await answersWithin(host, 60).finally(() => sandbox.remove());
+  const hasAnswered = await respondsWithin(host, 60).finally(() => sandbox.remove());
 
   expect({ hasAnswered, elapsed }).toEqual({ hasAnswered: false, elapsed: 60 });
 });

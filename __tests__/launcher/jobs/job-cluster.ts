@@ -3,9 +3,9 @@ import type {
   LaunchRequest,
   LaunchResult,
   RunResult,
-} from "../../../machines/launcher/daemon/part";
+} from "../../../machines/launcher/daemon/controller";
 import { VolumeClaims } from "../../../machines/launcher/daemon/volume-claims";
-import { JobRunner } from "../../../machines/launcher/jobs/job-runner";
+import { JobController } from "../../../machines/launcher/jobs/controller";
 import { parseRuns } from "../../../machines/launcher/jobs/runs";
 import { leads } from "../../../machines/launcher/model/declared";
 import { LABELS, type TaskInfo } from "../../../machines/runtime/model/definition";
@@ -176,7 +176,7 @@ class FakeLauncher implements Launcher {
   public readonly claims: VolumeClaims = new VolumeClaims(this);
   public readonly host: TestHost;
   public readonly services = new Map();
-  public readonly part: JobRunner;
+  public readonly controller: JobController;
   public readonly ended = new Set<string>();
   public readonly hindrances: string[] = [];
   public view: View = viewOf(undefined, 0);
@@ -189,8 +189,8 @@ class FakeLauncher implements Launcher {
 
   constructor(private readonly cluster: JobCluster) {
     this.host = cluster.host;
-    this.part = new JobRunner(this);
-    this.part.reload?.();
+    this.controller = new JobController(this);
+    this.controller.reload?.();
     const watch = (): void => {
       void this.refresh();
       if (!this.isDead) this.host.clock.after(this.host.periods.VIEW_SEC, watch);
@@ -215,13 +215,13 @@ class FakeLauncher implements Launcher {
   public wake(seconds = 0): void {
     this.cancelStep?.();
     this.cancelStep = this.host.clock.after(seconds, () => {
-      const stepSec = this.isDead ? undefined : this.part.step()?.stepSec;
-      if (stepSec !== undefined) this.wake(stepSec);
+      const reconcileSec = this.isDead ? undefined : this.controller.reconcile()?.reconcileSec;
+      if (reconcileSec !== undefined) this.wake(reconcileSec);
     });
   }
 
   public reload(name: string): void {
-    this.part.reload?.(name);
+    this.controller.reload?.(name);
     this.wake();
   }
 

@@ -1,4 +1,4 @@
-import type { LaunchRequest, LaunchResult, Update } from "../../../machines/launcher/daemon/part";
+import type { LaunchRequest, LaunchResult, Update } from "../../../machines/launcher/daemon/controller";
 import { Census } from "../../../machines/launcher/jobs/census";
 import { Follower } from "../../../machines/launcher/jobs/follower";
 import type { Job } from "../../../machines/launcher/jobs/job-files";

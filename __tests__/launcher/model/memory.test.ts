@@ -1,5 +1,5 @@
 import { parseUpdate } from "../../../machines/launcher/daemon/execute-output";
-import type { Update } from "../../../machines/launcher/daemon/part";
+import type { Update } from "../../../machines/launcher/daemon/controller";
 import { exceededLimit, parseLimitation, statusesOf } from "../../../machines/launcher/model/memory";
 import type { TaskV1 } from "../../../machines/runtime/model/mesos-json";
 import { detailsOf } from "../../../machines/launcher/services/backoff";

@@ -129,7 +129,7 @@ it.each([
   const stop = new AbortController();
   if (silenceSec === undefined) host.clock.after(seconds, () => stop.abort());
   const session = new Session("m", (_host, to) => channelTo(host, withoutLauncher(host), to));
-  const asked = session.ask("run-once", { definition: DEFINITION }, { signal: stop.signal, silenceSec });
+  const asked = session.request("run-once", { definition: DEFINITION }, { signal: stop.signal, silenceSec });
 
   expect(await host.clock.until(asked)).toEqual({ kind: "cancelled" });
   expect([Math.floor(host.clock.elapsed()), host.tornDown]).toEqual([seconds, ["F1"]]);

@@ -3,7 +3,7 @@ import { restore } from "../../../cli/commands/restore";
 import { change } from "../../../cli/commands/scale";
 import type { DeployedCluster, DeployedProject } from "../../../client/cluster/deployed-cluster";
 import { forgetSessions, mastersOf } from "../../../client/cluster/launcher";
-import type { Ask } from "../../../client/cluster/launcher/masters";
+import type { SendRequest } from "../../../client/cluster/launcher/masters";
 import { overSsh } from "../../../client/cluster/launcher/over-ssh";
 import { LauncherError, Session } from "../../../client/cluster/launcher/session";
 import { overSessions } from "../../../client/cluster/launcher/sessions";
@@ -60,12 +60,12 @@ let down: Set<string>;
 /** Called with each answer. It may throw, as if the connection had broken. */
 let afterAnswer: (request: string) => void;
 
-const ask: Ask = async (name, request, params, listeners) => {
+const ask: SendRequest = async (name, request, params, listeners) => {
   if (down.has(name)) throw new LauncherError(name, "unreachable", "Connection refused");
   const host = hosts[name as "m1"];
   const session = new Session(name, (_, to) => channelTo(host, withoutLauncher(host), to));
   sessions.push(session);
-  const result = await session.ask(request, params, listeners);
+  const result = await session.request(request, params, listeners);
   afterAnswer(request);
   return result;
 };

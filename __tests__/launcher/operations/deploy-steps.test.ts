@@ -14,7 +14,7 @@ it("a step that has waited for a restore says so, and uploads its files again be
     report: ({ text, isRoutine }) => void (isRoutine || story.push(text ?? "")),
     now: host.clock.now,
     sleep: host.clock.sleep,
-    patience: () => () => undefined,
+    retryBudget: () => () => undefined,
   });
   const uploads = { ensure: async () => void story.push("uploaded"), undo: async () => undefined };
   const upload = { spec: { ...specOf({ name: "db" }), replicas: 1 } };

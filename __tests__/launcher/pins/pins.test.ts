@@ -3,7 +3,7 @@ import { startRun } from "../../../machines/launcher/jobs/start-run";
 import { lineOf, runId } from "../../../machines/launcher/jobs/runs";
 import { LABELS, type TaskInfo } from "../../../machines/runtime/model/definition";
 import { viewOf } from "../../../machines/runtime/model/view";
-import { pinsPart } from "../../../machines/launcher/pins/pinner";
+import { pinController } from "../../../machines/launcher/pins/pinner";
 import { pinned, readPin, writePin } from "../../../machines/launcher/pins/pins";
 import { readHistory } from "../../../machines/launcher/releases/history-file";
 import { recordInstallation } from "../../../machines/launcher/releases/record";
@@ -190,9 +190,9 @@ it.each([
   host.files.put(`${host.paths.jobs}/web.json`, JSON.stringify(latest("web", "h1", WITH_VOLUME)));
   host.files.put(`${host.paths.jobs}/web.runs`, lineOf(run));
   sandboxHas(host, "F", last.id, OLD);
-  const part = pinsPart(launcher);
-  part.reload?.("web");
-  part.step();
+  const controller = pinController(launcher);
+  controller.reload?.("web");
+  controller.reconcile();
   await host.clock.pass(1);
 
   const start = { task: runId("web", 1, 20261224030000), leader, isStillWanted: () => true };

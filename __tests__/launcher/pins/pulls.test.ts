@@ -2,14 +2,14 @@ import { readService } from "../../../machines/launcher/model/declared";
 import { currentOf } from "../../../machines/launcher/pins/current";
 import { readHistory } from "../../../machines/launcher/pins/history";
 import { digestOf, writePin } from "../../../machines/launcher/pins/pins";
-import { pinWord } from "../../../machines/protocol/pin-format";
+import { pinToken } from "../../../machines/protocol/pin-format";
 import { Master, uploaded, UPLOADS, withReplicas } from "../services/master";
 
 const TAG = "postgres:17";
 const digest = (number: number): string => `sha256:${`${number}`.repeat(64)}`;
 const day = (number: number): string => `2026010${number}000000`;
 const pull = (number: number): string =>
-  `--pull=${pinWord({ tag: TAG, digest: digest(number), isPulled: true })}`;
+  `--pull=${pinToken({ tag: TAG, digest: digest(number), isPulled: true })}`;
 
 class PinningMaster extends Master {
   public async declare(

@@ -1,4 +1,4 @@
-import type { Launcher } from "../../../machines/launcher/daemon/part";
+import type { Launcher } from "../../../machines/launcher/daemon/controller";
 import type { View } from "../../../machines/runtime/model/view";
 import { Newcomers } from "../../../machines/launcher/protection/newcomers";
 
@@ -20,7 +20,7 @@ function asking() {
   const changed = jest.fn();
   const host = { mesos: { read }, clock: { now: () => 100 } };
   const newcomers = new Newcomers({ host, view: VIEW, refresh } as unknown as Launcher, changed);
-  void newcomers.ask("new");
+  void newcomers.fetchTask("new");
   const addresses = async () => {
     await new Promise(setImmediate);
     return newcomers.addTo(VIEW).tasks.map(({ address }) => address);

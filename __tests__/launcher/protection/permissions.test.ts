@@ -7,7 +7,7 @@ import {
 import { amendedNames } from "../../../machines/launcher/model/amendment";
 import { membersOf } from "../../../machines/launcher/protection/members";
 import {
-  keepFormerLinks,
+  retainFormerLinks,
   type Policy,
   type PolicyLink,
   readPolicy,
@@ -151,7 +151,7 @@ describe("the policy of web on a master", () => {
   beforeEach(() => void (host = new TestHost()));
 
   function amend(policy: Policy | undefined): void {
-    keepFormerLinks(host, "web", policy);
+    retainFormerLinks(host, "web", policy);
     host.files.put(`${host.paths.tasks}/web.amendment`, JSON.stringify({ policy }));
   }
   const keeping = (...links: PolicyLink[]): Policy => ({ links, keepsFormer: true });

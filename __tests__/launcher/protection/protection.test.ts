@@ -2,7 +2,7 @@ import type { Member } from "../../../machines/runtime/feed/network-tables";
 import { containerRules } from "../../../machines/agent/protection/container-rules";
 import { addressesOf, permissionsOf } from "../../../machines/agent/protection/permissions";
 import { membersOf } from "../../../machines/launcher/protection/members";
-import { keepFormerLinks, type Policy, readPolicy } from "../../../machines/launcher/protection/policies";
+import { retainFormerLinks, type Policy, readPolicy } from "../../../machines/launcher/protection/policies";
 import { isDeclared, refusalsIn, refusalText } from "../../../machines/launcher/protection/refusals";
 import { pathsOf } from "../../../machines/runtime/model/paths";
 import type { View } from "../../../machines/runtime/model/view";
@@ -129,7 +129,7 @@ describe("the policy on a master", () => {
   } as unknown as Files;
   const host = { files, paths: pathsOf("/launcher") };
   const amend = (policy: Policy) => {
-    keepFormerLinks(host, "web", policy);
+    retainFormerLinks(host, "web", policy);
     files.write("/launcher/tasks/web.amendment", JSON.stringify({ policy }));
   };
 

@@ -256,7 +256,7 @@ describe("the choice of a machine", () => {
   it.each([
     [CHANGED, () => lock(599)],
     [CHANGED, () => host.plan("2 3 02:00-05:00 UTC", 599)],
-    ["renew was running", () => host.put(host.paths.held, "", 1799)],
+    ["renew was running", () => host.put(host.paths.suspension, "", 1799)],
     ["a master was missing (details)", fail("cluster-check masters 3")],
     ["an agent was missing (details)", fail("cluster-check agents 2 false")],
     ["Weave did not connect all machines (details)", fail("cluster-check mesh 5 false")],
@@ -279,7 +279,7 @@ describe("the choice of a machine", () => {
 
   it("does not wait for earlier changes, services, finished jobs, or the ZooKeeper of a single master", async () => {
     lock(600);
-    host.put(host.paths.held, "", 1800);
+    host.put(host.paths.suspension, "", 1800);
     host.plan("2 1 02:00-05:00 UTC", 600);
     host.failing.add(`cluster-check zookeeper ${FIRST}`);
     runs("web", {}, { labels: [{ key: "a" }] });

@@ -1,4 +1,4 @@
-import { MISFIT_FILE } from "../../../lib/contracts/image-settings";
+import { CONFIGURATION_ERROR_FILE } from "../../../lib/contracts/image-settings";
 import { awaitService } from "../../../machines/launcher/commands/reports/await-service";
 import { ownContext } from "../../../machines/launcher/commands/run-command";
 import { withoutLauncher } from "../../../machines/launcher/system/control-socket";
@@ -208,7 +208,7 @@ describe("wait-service", () => {
     const reason = "the image has no 'web' in /etc/passwd; correct 'user', or give its number";
     record(host, TASK, { failures: 1 });
     host.mesos.tasks = async () => ({ completed_tasks: [attempt("F1", [{ state: "TASK_FAILED" }])] });
-    host.clock.after(1, () => serveFiles(host, { [`F1/${MISFIT_FILE}`]: reason }));
+    host.clock.after(1, () => serveFiles(host, { [`F1/${CONFIGURATION_ERROR_FILE}`]: reason }));
 
     const { code, stderr } = await wait(600);
 

@@ -1,4 +1,4 @@
-import { keepsCrashing } from "../../../machines/launcher/commands/reports/crash-loop";
+import { isCrashLooping } from "../../../machines/launcher/commands/reports/crash-loop";
 import { NEW_RECORD } from "../../../machines/launcher/model/record";
 import { withState } from "../../../machines/launcher/services/backoff";
 
@@ -14,5 +14,5 @@ it.each([
 ])("decides whether to give up after %s", (_, states, waitedSec, expected) => {
   const record = states.reduce((last, state) => withState(last, 1, state, ["message: 'ended'"]), NEW_RECORD);
 
-  expect(keepsCrashing({ ...record, failures: states.length }, waitedSec, 600)).toBe(expected);
+  expect(isCrashLooping({ ...record, failures: states.length }, waitedSec, 600)).toBe(expected);
 });

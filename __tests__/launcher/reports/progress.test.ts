@@ -24,7 +24,7 @@ describe("a wait of 10 seconds for a task that must be healthy for 5", () => {
     const stability = new Stability(5);
     const given = looks.split(", ").map((look) => {
       const [now, runs = "", since = 0] = look.split(" ");
-      return stability.verdict(Number(now), 10, runs, Number(now) - Number(since));
+      return stability.evaluate(Number(now), 10, runs, Number(now) - Number(since));
     });
 
     expect(given.join(" ")).toBe(verdicts);

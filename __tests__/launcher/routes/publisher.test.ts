@@ -1,4 +1,4 @@
-import type { Launcher, PollIntervals } from "../../../machines/launcher/daemon/part";
+import type { Launcher, PollIntervals } from "../../../machines/launcher/daemon/controller";
 import type { TopicWriter } from "../../../machines/launcher/feed/broadcast";
 import { RoutesPublisher } from "../../../machines/launcher/routes/publisher";
 import { installRoutes, uninstallRoutes } from "../../../machines/launcher/routes/service-routes";
@@ -33,8 +33,8 @@ describe("the publishing of routes", () => {
       set: (table, rows) => void fed.set(table, rows),
       setServed: () => undefined,
     };
-    const part = new RoutesPublisher(launcher as Partial<Launcher> as Launcher, writer as TopicWriter);
-    const run = () => (intervals = part.step());
+    const controller = new RoutesPublisher(launcher as Partial<Launcher> as Launcher, writer as TopicWriter);
+    const run = () => (intervals = controller.reconcile());
     step = async () => {
       await host.clock.pass(1);
       launcher.view = viewOf(host.state, host.clock.now());
@@ -55,7 +55,7 @@ describe("the publishing of routes", () => {
   });
 
   it("feeds routes and replicas, and notes that this master leads", async () => {
-    expect(await step()).toEqual({ stepSec: 1, viewSec: 1 });
+    expect(await step()).toEqual({ reconcileSec: 1, viewSec: 1 });
 
     expect([linesOf("routes"), linesOf("replicas")]).toEqual([ROUTES, WEB]);
     expect([host.shared("lag"), host.shared("leads")]).toEqual(["4\n", "yes"]);
@@ -138,7 +138,7 @@ describe("the publishing of routes", () => {
     const frameworks = numbers.map((number) => routed(`F-${number}`, `web-${number}`));
     host.state = masterState(frameworks);
 
-    expect(await step()).toEqual({ stepSec: 3, viewSec: 3 });
+    expect(await step()).toEqual({ reconcileSec: 3, viewSec: 3 });
     expect(host.shared("lag")).toBe("8\n");
   });
 

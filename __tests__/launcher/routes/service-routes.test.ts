@@ -1,12 +1,12 @@
 import type { Uncertified } from "../../../lib/contracts/router";
-import { askLeader } from "../../../machines/launcher/feed/ask-leader";
+import { callLeader } from "../../../machines/launcher/feed/call-leader";
 import { installRoutes, prepareRoutes } from "../../../machines/launcher/routes/service-routes";
 import { agentJson, definitionOf, masterState, specOf } from "../support/mesos-state";
 import { takenRoutes } from "../../../machines/launcher/routes/versions";
 import { AWAIT_ROUTES } from "./awaited-routes";
 import { RoutedHost } from "./routed-host";
 
-jest.mock("../../../machines/launcher/feed/ask-leader");
+jest.mock("../../../machines/launcher/feed/call-leader");
 
 const printed = (stdout: string) => ({ code: 0, stdout, stderr: "" });
 
@@ -87,7 +87,7 @@ describe("await-routes", () => {
     stateAt: (seconds: number) => Omit<Uncertified, "host"> | undefined = () => undefined,
   ): void {
     jest
-      .mocked(askLeader)
+      .mocked(callLeader)
       .mockImplementation(async () => ({ confirmed: host.clock.elapsed() < 3 ? [] : ["10.0.1.1"] }));
     host.processes.run = async () => {
       const state = stateAt(host.clock.elapsed());

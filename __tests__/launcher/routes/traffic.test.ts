@@ -4,13 +4,13 @@ import { writeClaims } from "../../../machines/launcher/commands/owners";
 import { markOutgoing } from "../../../machines/launcher/commands/services/outgoing";
 import { offerRoutes } from "../../../machines/launcher/routes/versions";
 import { removeTasksCommand } from "../../../machines/launcher/commands/services/remove-services";
-import type { Launcher } from "../../../machines/launcher/daemon/part";
+import type { Launcher } from "../../../machines/launcher/daemon/controller";
 import type { TopicWriter } from "../../../machines/launcher/feed/broadcast";
 import { readService } from "../../../machines/launcher/model/declared";
 import { changeMarks } from "../../../machines/launcher/routes/marks";
 import { installRoutes } from "../../../machines/launcher/routes/service-routes";
 import { Sources } from "../../../machines/launcher/routes/sources";
-import { TrafficRules } from "../../../machines/launcher/traffic/keeper";
+import { TrafficController } from "../../../machines/launcher/traffic/controller";
 import type { Rows } from "../../../machines/runtime/feed/table";
 import { type Task, viewOf } from "../../../machines/runtime/model/view";
 import { deployOf } from "../../support/commits";
@@ -23,7 +23,7 @@ class RuledHost extends RoutedHost {
   /** Undefined while it publishes no table. */
   public fed?: string[];
   public others: readonly RuledHost[] = [];
-  private readonly part: TrafficRules;
+  private readonly controller: TrafficController;
 
   constructor() {
     super();
@@ -34,13 +34,13 @@ class RuledHost extends RoutedHost {
       );
     const set = (_: string, rows?: Rows<unknown>) => void (this.fed = rows && [...rows.keys()]);
     const launcher = { host: this, view: viewOf(this.state, 0), wake: () => this.step() };
-    this.part = new TrafficRules(
+    this.controller = new TrafficController(
       launcher as Partial<Launcher> as Launcher,
       { set } as Partial<TopicWriter> as TopicWriter,
     );
   }
 
-  public step = () => this.part.step();
+  public step = () => this.controller.reconcile();
 
   public async run10Seconds(): Promise<this> {
     await this.clock.pass(10);

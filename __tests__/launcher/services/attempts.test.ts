@@ -1,6 +1,6 @@
 import type { DataGuard, FillRequest } from "../../../lib/contracts/fill-request";
-import type { LaunchRequest, LaunchResult, RunResult } from "../../../machines/launcher/daemon/part";
-import { holdJobs } from "../../../machines/launcher/hand-over/files";
+import type { LaunchRequest, LaunchResult, RunResult } from "../../../machines/launcher/daemon/controller";
+import { suspendJobs } from "../../../machines/launcher/hand-over/files";
 import { type Outcome as RunOutcome, startRun } from "../../../machines/launcher/jobs/start-run";
 import { type Installed, readService } from "../../../machines/launcher/model/declared";
 import { LABELS, type TaskInfo } from "../../../machines/runtime/model/definition";
@@ -213,7 +213,7 @@ describe("a try to start the run of a job", () => {
 
   function holdRuns(): void {
     launcher.host.files.makeFolder(launcher.host.paths.run, 0o755);
-    holdJobs(launcher.host);
+    suspendJobs(launcher.host);
   }
 
   function start(more: Partial<TaskInfo>, arrange?: () => unknown): Promise<RunOutcome> {

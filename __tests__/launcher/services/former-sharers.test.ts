@@ -3,7 +3,7 @@ import type { TaskInfo } from "../../../machines/runtime/model/definition";
 import { sharersOf } from "../../../machines/launcher/model/sharers";
 import { viewOf } from "../../../machines/runtime/model/view";
 import { readVolumeUse } from "../../../machines/launcher/model/volume-use";
-import { volumesObstacle } from "../../../machines/launcher/services/volumes";
+import { volumesBlocker } from "../../../machines/launcher/services/volumes";
 import { agentJson, masterState, taskJson, jobSettings, volumeOf } from "../support/mesos-state";
 import { VOLUME } from "../support/scripted-launcher";
 import { FIRST, Master, SECOND, SILENT, THIRD, uploaded, UPLOADS } from "./master";
@@ -39,7 +39,7 @@ function obstacleBeside(other: string): Promise<string | undefined> {
   if (task === undefined) throw new Error("web is not installed");
   const use = readVolumeUse(master, "web", readDefinition(master, task.id) as TaskInfo);
   expect([...use.keys()]).toEqual([VOLUME]);
-  return volumesObstacle(master, viewOf(master.state, 0), task, use).then((found) => found?.why);
+  return volumesBlocker(master, viewOf(master.state, 0), task, use).then((found) => found?.why);
 }
 
 describe("an update takes the volume from web, which shared it with db", () => {

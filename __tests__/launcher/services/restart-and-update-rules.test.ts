@@ -9,7 +9,7 @@ import {
   type Plan,
   planService,
 } from "../../../machines/launcher/services/restart-and-update-rules";
-import { awaitedReplicas, type Stage, stagesOf } from "../../../machines/launcher/services/turn";
+import { awaitedReplicas, type Stage, stagesOf } from "../../../machines/launcher/services/rolling-update";
 import { definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 

@@ -1,4 +1,4 @@
-import type { Update } from "../../../machines/launcher/daemon/part";
+import type { Update } from "../../../machines/launcher/daemon/controller";
 import type { Installed } from "../../../machines/launcher/model/declared";
 import { parseTaskId, type TaskId } from "../../../machines/runtime/model/ids";
 import { DEFAULT_PERIODS } from "../../../machines/runtime/model/periods";
@@ -164,8 +164,8 @@ describe("the followers of db-1", () => {
     ["wait ten minutes at most", WAITING, [task("db-1", { startedAt: NOW - 600 }), WEB], true, ENDING],
     ["do not wait again once they are ending", ENDING, [DB, WEB], true, ENDING],
     ["restart only once", ENDING, [task("web-1", { framework: "next" })], false, undefined],
-  ])("%s", (_, restarts, tasks, lacksRoom, expected) => {
-    const facts = { tasks, lacksRoom, now: NOW, periods: DEFAULT_PERIODS };
+  ])("%s", (_, restarts, tasks, lacksCapacity, expected) => {
+    const facts = { tasks, lacksCapacity, now: NOW, periods: DEFAULT_PERIODS };
 
     expect(nextRestarts(installed("db-1", { restarts: ["web"] }), restarts, facts)).toEqual(expected);
   });

@@ -54,7 +54,7 @@ it.each([
 });
 
 describe("a program that may be a one-time step", () => {
-  const STEP: Exit = { ...EXIT, mayBeStep: true, limit: Infinity };
+  const STEP: Exit = { ...EXIT, mayBeOneOff: true, limit: Infinity };
 
   it("is given up after its first failure, with advice on how to try again", () => {
     expect(afterExit(NEW_RECORD, STEP, 0)).toEqual({

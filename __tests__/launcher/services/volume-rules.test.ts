@@ -7,11 +7,11 @@ import {
   type VolumeUse,
   withShares,
 } from "../../../machines/launcher/model/volume-use";
-import { volumesObstacle } from "../../../machines/launcher/services/volumes";
+import { volumesBlocker } from "../../../machines/launcher/services/volumes";
 import { IMAGE_VOLUMES_PATH, type Mount, type TaskInfo } from "../../../machines/runtime/model/definition";
 import { parseTaskId, type TaskId } from "../../../machines/runtime/model/ids";
 import type { AgentJson, AgentState, Executor, TaskJson } from "../../../machines/runtime/model/mesos-json";
-import { heldVolumes, viewOf } from "../../../machines/runtime/model/view";
+import { usedVolumes, viewOf } from "../../../machines/runtime/model/view";
 import {
   agentJson,
   definitionOf,
@@ -98,7 +98,7 @@ describe("a task asks Mesos for", () => {
 });
 
 it("a task holds the volumes of which it has all or a share", () => {
-  expect(heldVolumes({ cpus: 1, [LOGS]: 1, [SHARES]: 0.001, "group-volume-a": 1 })).toEqual([LOGS, SITE]);
+  expect(usedVolumes({ cpus: 1, [LOGS]: 1, [SHARES]: 0.001, "group-volume-a": 1 })).toEqual([LOGS, SITE]);
 });
 
 describe("the listed mounts", () => {
@@ -154,7 +154,7 @@ describe("the replica web-1", () => {
     const { state }: Scene = { state: { id: "A-2" }, ...scene };
     host.mesos.agentState = async (endpoint) => (endpoint === "10.0.1.2:5051" ? state : undefined);
     const slaves = [agentJson(1), agentJson(2, { resources: { [SITE]: 1, [LOGS]: 1 }, ...agent })];
-    return volumesObstacle(
+    return volumesBlocker(
       host,
       viewOf(masterState([frameworkJson("F", listed)], { slaves }), 0),
       task("web-1"),

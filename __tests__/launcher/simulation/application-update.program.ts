@@ -1,8 +1,12 @@
 /** An application is updated as a whole, in simulated time. */
-import type { ApplicationStep } from "../../../lib/contracts/deploy-provisioners";
+import type { ApplicationUpdateInput } from "../../../lib/contracts/deploy-provisioners";
 import type { Launchers } from "../../../client/cluster/provisioners/deploy/launchers";
-import { endUpdate, type ServiceStart, installService } from "../../../client/cluster/provisioners/deploy/tasks";
-import { UpdateStep } from "../../../client/cluster/provisioners/deploy/update";
+import {
+  endUpdate,
+  type ServiceStart,
+  installService,
+} from "../../../client/cluster/provisioners/deploy/tasks";
+import { ProvisionerUpdate } from "../../../client/cluster/provisioners/deploy/update";
 import { PATHS } from "./host-process";
 import { Story } from "./story";
 import { type ServiceSpec, serviceUpload, SHARED } from "./workload";
@@ -17,7 +21,7 @@ const KINDS: Readonly<Record<string, Partial<ServiceSpec>>> = {
 /** One run of Terraform. It runs the real steps, and keeps what they say. */
 class Deploy {
   public readonly said = new Set<string>();
-  private readonly application: ApplicationStep;
+  private readonly application: ApplicationUpdateInput;
 
   constructor(
     private readonly story: Story,
@@ -34,13 +38,13 @@ class Deploy {
   }
 
   public begin(name: string): Promise<boolean> {
-    return this.step((launchers) => new UpdateStep(launchers, name, this.application).begin());
+    return this.step((launchers) => new ProvisionerUpdate(launchers, name, this.application).begin());
   }
 
   /** As after a job or an installation that has failed. */
   public fail(name: string): Promise<boolean> {
     return this.step((launchers) =>
-      new UpdateStep(launchers, name, this.application).failOwn(name, { undoesUploads: false }),
+      new ProvisionerUpdate(launchers, name, this.application).failOwn(name, { undoesUploads: false }),
     );
   }
 
@@ -51,7 +55,7 @@ class Deploy {
   /** The step of a service, killed before its wait. */
   public install(name: string): Promise<boolean> {
     return this.step(async (launchers) => {
-      const [{ generation = 0 } = {}] = await new UpdateStep(launchers, name, this.application).begin({
+      const [{ generation = 0 } = {}] = await new ProvisionerUpdate(launchers, name, this.application).begin({
         isService: true,
       });
       await launchers.all("install-service", { ...this.service(name), application: "shop", generation });
@@ -60,7 +64,7 @@ class Deploy {
 
   public run(
     name: string,
-    more: Partial<ApplicationStep> = {},
+    more: Partial<ApplicationUpdateInput> = {},
     own: Partial<ServiceStart> = {},
   ): Promise<boolean> {
     return this.step((launchers) =>
@@ -95,7 +99,7 @@ class Deploy {
   }
 
   private async step(work: (launchers: Launchers) => Promise<unknown>): Promise<boolean> {
-    const { hasSucceeded, events } = await this.story.runStep(work);
+    const { hasSucceeded, events } = await this.story.runProvisioner(work);
     for (const { aftermath, text = "" } of events) this.said.add(aftermath ?? text);
     return hasSucceeded;
   }

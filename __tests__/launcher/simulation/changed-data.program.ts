@@ -18,7 +18,7 @@ function deploy(story: Story, version: string, more: Partial<ServiceSpec> = {}):
   };
   story.judge.declare(spec);
   const service = { name: "db", upload: { spec: serviceUpload(spec) }, limitSec: 200 };
-  return story.runStep((launchers) => installService(launchers, service));
+  return story.runProvisioner((launchers) => installService(launchers, service));
 }
 
 const play = (steps: (story: Story) => Promise<void>) =>

@@ -22,7 +22,7 @@ function deploy(
   const spec = { ...WEB, ...changed };
   story.judge.declare(spec);
   const service = { name: "web", upload: { spec: serviceUpload(spec) }, limitSec: 100, ...more };
-  return story.runStep((launchers) => installService(launchers, service));
+  return story.runProvisioner((launchers) => installService(launchers, service));
 }
 
 /** The versions that the masters want. */

@@ -7,7 +7,7 @@ import { damagedFiles } from "../../../machines/launcher/model/damage";
 import { withoutLauncher } from "../../../machines/launcher/system/control-socket";
 import { durableFiles } from "../../../machines/runtime/system/durable-files";
 import type { ParamsOf, RequestName, ResultOf } from "../../../machines/protocol/requests";
-import type { Ask } from "../../../client/cluster/launcher/masters";
+import type { SendRequest } from "../../../client/cluster/launcher/masters";
 import { LauncherError, Session } from "../../../client/cluster/launcher/session";
 import { channelTo } from "../support/in-process";
 import { hasShorthand, runShorthand } from "../support/shorthand";
@@ -99,7 +99,7 @@ export class LauncherMachine {
   }
 
   /** Sends a request as by SSH, in a session of its own. See `mastersAmong`. */
-  public readonly on: Ask = (name, request, params, listeners) => {
+  public readonly on: SendRequest = (name, request, params, listeners) => {
     const { machine } = this;
     if (!machine.isAwake || machine.isCutOff)
       return Promise.reject(new LauncherError(name, "unreachable", "Connection timed out"));
@@ -111,7 +111,7 @@ export class LauncherMachine {
       process.atExit.add(() => fail(new LauncherError(name, "lost", "Connection closed")));
       process.after(machine.world.random.between(0.05, 0.2), async () => {
         const session = new Session(name, (_, to) => channelTo(host, this.socketOf(process), to));
-        await session.ask(request, params, { ...listeners, onLog }).then(done, (error: Error) => {
+        await session.request(request, params, { ...listeners, onLog }).then(done, (error: Error) => {
           host.log(`fails: ${error.message}`);
           fail(error);
         });

@@ -68,7 +68,7 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
   },
   {
     name: "forgets which services were removed",
-    file: "launcher/daemon/process.ts",
+    file: "launcher/daemon/reconcile-loop.ts",
     from: "this.endStrays(owns);",
     to: "",
     violation: "no recovery",
@@ -76,7 +76,7 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
   },
   {
     name: "takes every end of a task for a completion",
-    file: "launcher/services/service-runner.ts",
+    file: "launcher/services/controller.ts",
     from: 'state !== "TASK_FINISHED"',
     to: "false",
     violation: "no recovery",

@@ -32,10 +32,10 @@ async function deploy(
     };
     story.judge.declare(spec);
     const service = { name, upload: { spec: serviceUpload(spec) }, limitSec: 45, application, by };
-    if (!(await story.runStep((launchers) => installService(launchers, service))).hasSucceeded)
+    if (!(await story.runProvisioner((launchers) => installService(launchers, service))).hasSucceeded)
       return story.world.sleep(80);
   }
-  await story.runStep((launchers) => endUpdate(launchers, application, undefined, by));
+  await story.runProvisioner((launchers) => endUpdate(launchers, application, undefined, by));
   await story.askAll("record-release", {
     by,
     declared: [{ commit: by.commit, names: Object.keys(versions) }],
@@ -157,7 +157,7 @@ it("a master that was replaced without a hand-over gets the history at the end o
     await deploy(story, 2, { web: "good-0" });
     expect(idsIn(await historyOf(master))).toEqual(["deploy-2"]);
 
-    await story.runStep((launchers) =>
+    await story.runProvisioner((launchers) =>
       recordReleaseOnMasters(launchers, { stack: "shop", sources: { project: "/", folders: { web: "." } } }),
     );
     expect(idsIn(await historyOf(master)).slice(0, 2)).toEqual(["deploy-1", "deploy-2"]);

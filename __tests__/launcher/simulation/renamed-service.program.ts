@@ -16,16 +16,16 @@ async function start(story: Story, changed: Partial<ServiceSpec>): Promise<boole
   const spec = { ...WEB, ...changed };
   story.judge.declare(spec);
   const service = { name: spec.name, owner, upload: { spec: serviceUpload(spec) }, limitSec: 100 };
-  return (await story.runStep((launchers) => installService(launchers, service))).hasSucceeded;
+  return (await story.runProvisioner((launchers) => installService(launchers, service))).hasSucceeded;
 }
 
 function remove(story: Story, name: string, ...declared: string[]) {
   story.judge.allowFewer(name, 0);
-  return story.runStep((launchers) => launchers.all("remove-task", { name, owner, declared }));
+  return story.runProvisioner((launchers) => launchers.all("remove-task", { name, owner, declared }));
 }
 
 async function lastStep(story: Story, id = owner.id): Promise<string[]> {
-  await story.runStep((launchers) => launchers.all("end-outgoing", { owner: { ...owner, id } }));
+  await story.runProvisioner((launchers) => launchers.all("end-outgoing", { owner: { ...owner, id } }));
   await story.world.sleep(40);
   return story.running;
 }

@@ -1,5 +1,5 @@
 /** Routes go in and roll back with their version, on all masters and in simulated time. */
-import type { ApplicationStep } from "../../../lib/contracts/deploy-provisioners";
+import type { ApplicationUpdateInput } from "../../../lib/contracts/deploy-provisioners";
 import type { RouteSpec } from "../../../lib/contracts/task-spec";
 import { endUpdate, installService } from "../../../client/cluster/provisioners/deploy/tasks";
 import { parseRouting } from "../../../machines/launcher/routes/service-routes";
@@ -24,10 +24,10 @@ async function deploy(
   name: string,
   version: string,
   route?: Route,
-  application?: ApplicationStep,
+  application?: ApplicationUpdateInput,
 ): Promise<boolean> {
   const service = { ...installation(story, name, version, route), application };
-  return (await story.runStep((launchers) => installService(launchers, service))).hasSucceeded;
+  return (await story.runProvisioner((launchers) => installService(launchers, service))).hasSucceeded;
 }
 
 /** A deploy that is killed before its wait. */
@@ -74,7 +74,7 @@ it.each([
   withWeb(OPEN, async (story) => {
     const service = installation(story, "web", "crashing-1", route);
 
-    const { text } = await story.runStep((launchers) => installService(launchers, service));
+    const { text } = await story.runProvisioner((launchers) => installService(launchers, service));
 
     expect(text.includes("the previous routes and ports serve")).toBe(says);
   }),
@@ -148,7 +148,7 @@ it("routes return with their application, and come again with its next deploy", 
 
     // Terraform counts web as deployed.
     await deploy(story, "worker", "good-2", undefined, step("2", "2"));
-    await story.runStep((launchers) => endUpdate(launchers, step("2", "2")));
+    await story.runProvisioner((launchers) => endUpdate(launchers, step("2", "2")));
     await story.world.sleep(30);
     expect([story.running[0], routeOf(story)]).toEqual(["web-1:good-1", OPEN]);
   }));

@@ -1,7 +1,7 @@
 import type { ParamsOf, RequestName } from "../../../machines/protocol/requests";
 import type { Launchers } from "../../../client/cluster/provisioners/deploy/launchers";
 import { mastersAmong } from "../support/in-process";
-import { runStep, type StepRun } from "../support/launchers";
+import { runProvisioner, type StepRun } from "../support/launchers";
 import { PATHS } from "./host-process";
 import { Judge } from "./judge";
 import { LauncherMachine } from "./launcher-machine";
@@ -55,10 +55,10 @@ export class Story {
   }
 
   /** Runs the code of a provisioner's step against all masters. */
-  public runStep(step: (launchers: Launchers) => Promise<unknown>): Promise<StepRun> {
+  public runProvisioner(step: (launchers: Launchers) => Promise<unknown>): Promise<StepRun> {
     const { world } = this;
     const time = { now: () => EPOCH + world.time, sleep: (seconds: number) => world.sleep(seconds) };
-    return runStep(mastersAmong(Object.fromEntries(this.masters.entries())), time, step);
+    return runProvisioner(mastersAmong(Object.fromEntries(this.masters.entries())), time, step);
   }
 
   /** Cuts the power of masters for half a minute, and gives them as long to come back. */

@@ -1,10 +1,10 @@
-import type { StepEvent } from "../../../machines/protocol/provisioner-events";
+import type { ProvisionerEvent } from "../../../machines/protocol/provisioner-events";
 import type { Masters } from "../../../client/cluster/launcher/masters";
 import { Launchers } from "../../../client/cluster/provisioners/deploy/launchers";
 
 export interface StepRun {
   readonly hasSucceeded: boolean;
-  readonly events: readonly StepEvent[];
+  readonly events: readonly ProvisionerEvent[];
   /** The output that plain `cdktf deploy` shows. */
   readonly text: string;
 }
@@ -15,17 +15,17 @@ interface Time {
 }
 
 /** Runs the code of a step against launchers in this process, in simulated time. It waits a minute for a master that boots. */
-export async function runStep(
+export async function runProvisioner(
   masters: Masters,
   time: Time,
   step: (launchers: Launchers) => Promise<unknown>,
 ): Promise<StepRun> {
-  const events: StepEvent[] = [];
+  const events: ProvisionerEvent[] = [];
   const launchers = new Launchers(masters, {
     report: (event) => void events.push(event),
     now: () => Math.floor(time.now()),
     sleep: (seconds) => time.sleep(seconds),
-    patience() {
+    retryBudget() {
       const until = time.now() + 60;
       return () => (time.now() < until ? time.sleep(2) : undefined);
     },

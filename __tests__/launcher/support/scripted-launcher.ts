@@ -3,7 +3,7 @@ import type {
   LaunchRequest,
   LaunchResult,
   RunResult,
-} from "../../../machines/launcher/daemon/part";
+} from "../../../machines/launcher/daemon/controller";
 import { VolumeClaims } from "../../../machines/launcher/daemon/volume-claims";
 import type { TaskInfo } from "../../../machines/runtime/model/definition";
 import { parseTaskId, type TaskId } from "../../../machines/runtime/model/ids";

@@ -5,11 +5,11 @@ import type { TaskInfo } from "../../../lib/contracts/definition-format";
 import type { ParamsOf, RequestName } from "../../../machines/protocol/requests";
 import type { Kind, Owner } from "../../../lib/contracts/owner";
 import type { Upload } from "../../../machines/protocol/requests/deploys";
-import type { Ask } from "../../../client/cluster/launcher/masters";
+import type { SendRequest } from "../../../client/cluster/launcher/masters";
 import { LauncherError } from "../../../client/cluster/launcher/session";
 
 interface Master {
-  readonly on: Ask;
+  readonly on: SendRequest;
   readonly files: Pick<Files, "read" | "remove">;
 }
 

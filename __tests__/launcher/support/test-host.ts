@@ -9,7 +9,7 @@ import { DEFAULT_PERIODS } from "../../../machines/runtime/model/periods";
 import { withoutLauncher } from "../../../machines/launcher/system/control-socket";
 import type { Host, Mesos, Processes, Web } from "../../../machines/runtime/system/ports";
 import type { EventOf, ParamsOf, RequestName } from "../../../machines/protocol/requests";
-import type { Ask } from "../../../client/cluster/launcher/masters";
+import type { SendRequest } from "../../../client/cluster/launcher/masters";
 import { Session } from "../../../client/cluster/launcher/session";
 import { channelTo } from "./in-process";
 import { MemoryFiles } from "./memory-files";
@@ -108,7 +108,7 @@ export class TestHost implements Host {
   }
 
   /** Answers a request through the real client, while the launcher's process does not run. See `mastersAmong`. */
-  public readonly on: Ask = (host, ...call) => this.clock.until(this.session(host).ask(...call));
+  public readonly on: SendRequest = (host, ...call) => this.clock.until(this.session(host).request(...call));
 
   /**
    * Sends a request, and returns its result with its events and the lines of its log.
@@ -126,7 +126,9 @@ export class TestHost implements Host {
       onEvent: (event: EventOf<Name>) => void events.push(event),
       onLog: (line: string) => void log.push(line),
     };
-    const result = await this.clock.until(this.session("master", openSec).ask(request, params, listeners));
+    const result = await this.clock.until(
+      this.session("master", openSec).request(request, params, listeners),
+    );
     return { result, events, log };
   }
 

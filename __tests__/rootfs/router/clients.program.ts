@@ -1,6 +1,6 @@
 import { readFileSync, rmSync } from "node:fs";
 import { LOG_FOLDER, parseLine } from "../../../machines/protocol/request-log";
-import { keepRequestLog } from "../../../machines/agent/request-log";
+import { startRequestLog } from "../../../machines/agent/request-log";
 import { listFiles } from "../../../machines/agent/request-log/system/log-files";
 import { openRouter } from "../../../machines/agent/routes/router";
 import { clientOf } from "../../../simulation/rehearsal/router/traffic";
@@ -22,7 +22,7 @@ const SETTINGS = {
 
 let network: PrivateNetwork;
 let router: RunningRouter;
-let log: ReturnType<typeof keepRequestLog>;
+let log: ReturnType<typeof startRequestLog>;
 
 async function statuses(url: string, ...clients: string[]): Promise<unknown[]> {
   const found = [];
@@ -56,7 +56,7 @@ beforeAll(async () => {
     { host: "limited.lan", port, rateLimits: [{ requests: 1, periodSec: 3600 }] },
   ]);
   await router.startCopy("web", "127.0.1.1", port);
-  log = keepRequestLog(openRouter(router.agent));
+  log = startRequestLog(openRouter(router.agent));
   await router.use([`web 127.0.1.1 ${port} web-1`]);
   await router.serve(stdout);
 });

@@ -6,7 +6,7 @@ import type * as tls from "node:tls";
 import { tlsOver } from "../../support/tls-over";
 import { keyOf, type TrafficRule } from "../../../lib/contracts/traffic-rules";
 import type { Machine } from "../../../machines/agent/machine";
-import { askHaproxy } from "../../../machines/agent/routes";
+import { queryHaproxy } from "../../../machines/agent/routes";
 import { RoutesFollower } from "../../../machines/agent/routes/routes-follower";
 import { nodeMachine } from "../../../machines/agent/system/node-machine";
 import { type Table, Tables } from "../../../machines/runtime/feed/table";
@@ -86,7 +86,7 @@ export class RunningRouter {
   restart(): Promise<void> {
     const ask = () =>
       this.net.connect(80).then(
-        (socket) => askHaproxy({ createConnection: () => socket }),
+        (socket) => queryHaproxy({ createConnection: () => socket }),
         () => undefined,
       );
     this.follower = new RoutesFollower(this.agent, () => undefined, ask);

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { LOG_FOLDER, type LoggedRequest, parseLine } from "../../../machines/protocol/request-log";
 import { RouteCertificate } from "../../../lib/task/properties/route-certificate";
 import type { TaskRoute } from "../../../lib/task/properties/task-route";
-import { keepRequestLog } from "../../../machines/agent/request-log";
+import { startRequestLog } from "../../../machines/agent/request-log";
 import { listFiles } from "../../../machines/agent/request-log/system/log-files";
 import { openRouter } from "../../../machines/agent/routes/router";
 import { SOURCES } from "../../../machines/runtime/feed/route-tables";
@@ -50,7 +50,7 @@ const TASKS: Record<string, TaskRoute[]> = {
 
 let network: PrivateNetwork;
 let router: RunningRouter;
-let log: ReturnType<typeof keepRequestLog>;
+let log: ReturnType<typeof startRequestLog>;
 let routes = "";
 /** It answers only when a test does. */
 const slow = http.createServer();
@@ -87,7 +87,7 @@ async function reload(): Promise<void> {
 }
 
 async function startLog(): Promise<void> {
-  log = keepRequestLog(openRouter(router.agent));
+  log = startRequestLog(openRouter(router.agent));
   const sources = new Map([
     ["127.0.1.1", "web-1 0123456789ab 1a2b3c4-dirty"],
     ["127.0.1.4", "slow-1 - -"],

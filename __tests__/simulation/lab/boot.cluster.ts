@@ -6,11 +6,11 @@ import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
 import { startLab } from "../../../simulation/lab";
 import type { Lab, LabMachine } from "../../../simulation/lab";
-import { bootVerdict } from "../../../simulation/lab/boot-verdict";
+import { bootResult } from "../../../simulation/lab/boot-result";
 import { Cached, prepareCache } from "../../../simulation/lab/cache";
 import { prepareHost } from "../../../simulation/lab/host";
 import { labLeftovers } from "../../../simulation/lab/leftovers";
-import { keepLogs } from "../../../simulation/lab/machine-logs";
+import { storeLogs } from "../../../simulation/lab/machine-logs";
 import { buildRegistry } from "../../../simulation/lab/programs/package/image-registry";
 import { within } from "../../../simulation/lab/within";
 import { settingTexts } from "../../machine/setting-texts";
@@ -94,7 +94,7 @@ const PATIENCE_SEC = 120;
 
 function booted(machine: LabMachine) {
   return within(PATIENCE_SEC, `boot of ${machine.id}`, async () => {
-    const verdict = await bootVerdict(machine);
+    const verdict = await bootResult(machine);
     if (verdict === undefined) throw new Error("it goes on");
     return verdict;
   });
@@ -133,7 +133,7 @@ describe("machines of a lab", () => {
   });
 
   it("run their user-data with cloud-init", async () => {
-    expect(await bootVerdict(two.master)).toEqual({ errors: [], node: undefined });
+    expect(await bootResult(two.master)).toEqual({ errors: [], node: undefined });
     expect(await output(two.master, "cat", "/etc/told")).toBe("by user-data");
     expect(await output(two.master, "ls", "/ran")).toBe("/ran");
   });
@@ -264,7 +264,7 @@ describe("machines of a lab", () => {
 
   it("provide their logs", async () => {
     const logs = path.join(directory, "logs");
-    await keepLogs(two.agent, logs);
+    await storeLogs(two.agent, logs);
 
     expect(fs.readFileSync(path.join(logs, "console.log"), "utf8")).toContain(
       "Welcome to Debian GNU/Linux 12",

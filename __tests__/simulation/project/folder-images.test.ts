@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { FolderImages } from "../../../simulation/project/folder-images/folder-images";
-import { stepEnvironment } from "../../../lib/contracts/provisioner-format";
+import { provisionerEnvironment } from "../../../lib/contracts/provisioner-format";
 import type { Template } from "../../../client/stacks/template";
 
 /** It has no image "gone", and each build fails. */
@@ -17,7 +17,7 @@ esac
 `;
 
 const IMAGES = ["cdktf-mesos.local/web:1", "postgres:17", "given:1", "ghcr.io/me/gone:1", "own.example/a:1"];
-const environment = stepEnvironment({ name: "deploy-image", input: {} });
+const environment = provisionerEnvironment({ name: "deploy-image", input: {} });
 const STACK: Template = {
   resource: { null_resource: { Image: { provisioner: [{ "local-exec": { environment } }] } } },
   locals: {

@@ -12,7 +12,7 @@ describe("three masters of a rehearsal", () => {
   let cluster: NodeCluster;
   const boot = async (agentTimeoutSec = 60) => {
     const patience = { agentTimeoutSec, failOver: FAIL_OVER };
-    cluster = new NodeCluster({ masters: 3, agents: 2, resources: "cpus:2;mem:1024", patience });
+    cluster = new NodeCluster({ masters: 3, agents: 2, resources: "cpus:2;mem:1024", timeouts: patience });
     await cluster.boot();
     await expectEventually(() => cluster.leader !== undefined && cluster.state.agents.length === 2);
   };

@@ -1,14 +1,14 @@
 import type { Template } from "../../../client/stacks/template";
-import { keepStatesIn } from "../../../simulation/terraform/state-backend";
+import { storeStatesIn } from "../../../simulation/terraform/state-backend";
 
-describe("keepStatesIn", () => {
+describe("storeStatesIn", () => {
   it("keeps both states in the rehearsal, and the workspace in which one stack reads the other", () => {
     const place = { bucket: "states", key: "mesos.tfstate", region: "eu-west-1" };
     const reader = { backend: "s3", config: place, workspace: "${terraform.workspace}" };
     const mesos: Template = { terraform: { backend: { s3: { ...place, encrypt: true } } } };
     const shop: Template = { data: { terraform_remote_state: { State: reader } } };
 
-    const problems = keepStatesIn(
+    const problems = storeStatesIn(
       "/run/project",
       new Map([
         ["mesos", mesos],
@@ -36,7 +36,7 @@ describe("keepStatesIn", () => {
   ])("leaves a state in S3 only if that is the rehearsal's own: %s, port %s", (s3, port, backend) => {
     const stack: Template = { terraform: { backend: { s3: { bucket: "states", endpoints: { s3 } } } } };
 
-    keepStatesIn("/run/project", new Map([["mesos", stack]]), port);
+    storeStatesIn("/run/project", new Map([["mesos", stack]]), port);
 
     expect(Object.keys(stack.terraform?.backend ?? {})).toEqual([backend]);
   });

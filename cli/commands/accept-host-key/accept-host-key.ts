@@ -115,7 +115,7 @@ async function replaceKey(
   comparison(machine, recorded, key).forEach(print);
   if (!isNamed) {
     howToCheck(login.record, key).forEach(print);
-    await ask();
+    await confirmKey();
   }
   acceptKey(login, key);
   print(`The key of ${machine.name} is recorded on this computer.`);
@@ -169,7 +169,7 @@ function howToCheck(record: string, key: HostKey): string[] {
   ];
 }
 
-async function ask(): Promise<void> {
+async function confirmKey(): Promise<void> {
   if (!process.stdin.isTTY)
     throw new Error(
       "there is no terminal in which to confirm the key; check it, and pass it with --fingerprint",

@@ -11,15 +11,15 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { GROWING_CLUSTER } from "../../../lib/contracts/terraform-names";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { agentsFirst, machineName } from "../../../client/cluster/machine-names";
-import { holdReboots } from "../../../client/cluster/machines/night-reboots";
+import { suspendReboots } from "../../../client/cluster/machines/night-reboots";
 import { copyRecords } from "../../deploy/machines/hand-over";
 import { refuseEndedRollbacks } from "../../deploy/machines/other-edits";
 import { mastersRunTasks } from "../../deploy/machines/replace-machines";
 import { onEach } from "../../../client/cluster/ssh/run";
 import { feed, outputOf, startScript } from "../../../client/cluster/ssh/stream";
 import type { ApplyOptions } from "../../deploy/apply";
-import { inSteps, type Steps } from "../../deploy/steps";
-import { askMasters } from "../../deploy/summary";
+import { deployInPhases, type PhasedDeployer } from "../../deploy/phased-deployer";
+import { fetchDeclarations } from "../../deploy/summary";
 import { resourcesOf } from "../../../client/stacks/template";
 import { COMMAND, print, progress } from "../../../client/terminal/print";
 import { refuseRemovedMachines } from "../../../client/terraform/removed-machines";
@@ -39,79 +39,79 @@ const OUTAGE = [
 
 /** @throws Error if the program's edit is refused, or a phase fails; the next call continues */
 export function addMasters(options: ApplyOptions): Promise<void> {
-  return inSteps("add-masters", options, async (steps) => {
-    const growth = growthOf(steps.home.template, steps.path, await steps.state());
+  return deployInPhases("add-masters", options, async (deployer) => {
+    const growth = growthOf(deployer.home.template, deployer.path, await deployer.state());
     if (growth === undefined) {
       progress("the cluster has three masters already; deploying what is left");
-      await steps.deployAll();
+      await deployer.deployAll();
     } else {
-      process.env[`TF_VAR_${GROWING_CLUSTER}`] = steps.cluster.name;
-      await review(steps);
-      await grow(steps, growth);
-      await steps.deployOthers();
+      process.env[`TF_VAR_${GROWING_CLUSTER}`] = deployer.cluster.name;
+      await review(deployer);
+      await grow(deployer, growth);
+      await deployer.deployOthers();
     }
     print("done; the cluster has three masters");
-    if (resourcesOf(steps.home.template, "aws_autoscaling_group").length > 0)
+    if (resourcesOf(deployer.home.template, "aws_autoscaling_group").length > 0)
       print(`agents that AWS scales depend on the first master until you run: npx ${COMMAND} renew`);
   });
 }
 
 /** Checks the plan and the machines, and asks. It changes nothing. */
-async function review(steps: Steps): Promise<void> {
-  const { cluster } = steps;
-  const planned = await steps.plan();
-  requireNewHosts(cluster, await steps.clusterAfter(planned));
+async function review(deployer: PhasedDeployer): Promise<void> {
+  const { cluster } = deployer;
+  const planned = await deployer.plan();
+  requireNewHosts(cluster, await deployer.clusterAfter(planned));
   // The address of a new host may have been wrong in an earlier run.
   refuseRemovedMachines(planned.plan, /Master[23]/);
-  refuseEndedRollbacks(planned, await askMasters(planned));
+  refuseEndedRollbacks(planned, await fetchDeclarations(planned));
   for (const host of earlierNodes(cluster)) await run(cluster, host, "check");
-  await steps.ask(planned, OUTAGE, "Add two masters?");
+  await deployer.approve(planned, OUTAGE, "Add two masters?");
 }
 
-async function grow(steps: Steps, growth: Growth): Promise<void> {
+async function grow(deployer: PhasedDeployer, growth: Growth): Promise<void> {
   progress("phase 1 of 5: setting up the new machines");
-  await steps.apply(await steps.plan(growth.machines));
-  const whole = await steps.plan();
-  const cluster = await steps.clusterAfter(whole);
+  await deployer.apply(await deployer.plan(growth.machines));
+  const whole = await deployer.plan();
+  const cluster = await deployer.clusterAfter(whole);
   const [first = "", second = "", third = ""] = cluster.masters;
   const known = async (host: string) => (await run(cluster, host, "check")).split(" ");
-  await awaitLogin(cluster, second, steps.signal);
+  await awaitLogin(cluster, second, deployer.signal);
   const addresses = await known(second);
-  await holdReboots(steps.cluster, progress);
+  await suspendReboots(deployer.cluster, progress);
 
   progress(`phase 2 of 5: ${machineName(cluster, second)} joins`);
   if (needsPairing(whole.plan ?? {}, growth, (await known(first)).length))
-    await pair(steps, cluster, growth, addresses);
+    await pair(deployer, cluster, growth, addresses);
   await run(cluster, second, "step-down");
 
   progress(`phase 3 of 5: ${machineName(cluster, third)} joins`);
-  await steps.apply(await steps.plan([growth.second, growth.third]));
+  await deployer.apply(await deployer.plan([growth.second, growth.third]));
 
   progress("phase 4 of 5: giving the earlier machines the addresses of all masters");
-  for (const host of earlierNodes(steps.cluster)) {
-    steps.signal.throwIfAborted();
-    progress(`  ${machineName(steps.cluster, host)}`);
-    await run(steps.cluster, host, "follow", String(mastersRunTasks(cluster)), ...addresses);
+  for (const host of earlierNodes(deployer.cluster)) {
+    deployer.signal.throwIfAborted();
+    progress(`  ${machineName(deployer.cluster, host)}`);
+    await run(deployer.cluster, host, "follow", String(mastersRunTasks(cluster)), ...addresses);
   }
 
   progress("phase 5 of 5: giving the new masters the services, images and certificates");
-  await steps.apply(await steps.plan([growth.record], [growth.record]));
-  const rest = await steps.plan();
+  await deployer.apply(await deployer.plan([growth.record], [growth.record]));
+  const rest = await deployer.plan();
   refuseRemovedMachines(rest.plan);
   await copyRecords(cluster);
-  await steps.apply(rest);
+  await deployer.apply(rest);
 }
 
 /** Makes the first two masters a majority of three. If that fails, the first one leads alone again. */
 async function pair(
-  steps: Steps,
+  deployer: PhasedDeployer,
   cluster: DeployedCluster,
   growth: Growth,
   addresses: readonly string[],
 ): Promise<void> {
   const [first = "", second = ""] = cluster.masters;
   // planned first, to keep the time without a leader short
-  const join = await steps.plan([growth.second], [growth.second]);
+  const join = await deployer.plan([growth.second], [growth.second]);
   await run(cluster, second, "stand-by");
   try {
     await feed(
@@ -119,7 +119,7 @@ async function pair(
       startScript(cluster, second, SCRIPT, "take-registry"),
     );
     await run(cluster, first, "serve-among", ...addresses);
-    await steps.apply(join);
+    await deployer.apply(join);
   } catch (error) {
     progress(
       `${machineName(cluster, second)} has not joined, so ${machineName(cluster, first)} goes back to leading alone`,

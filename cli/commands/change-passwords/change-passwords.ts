@@ -5,7 +5,7 @@
 import { aws, placeOptions, roleNote } from "../../../client/cluster/aws-cli";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { allHosts, machineName, withMasters } from "../../../client/cluster/machine-names";
-import { holdReboots } from "../../../client/cluster/machines/night-reboots";
+import { suspendReboots } from "../../../client/cluster/machines/night-reboots";
 import { hostOf } from "../../../client/cluster/nodes";
 import { operating } from "../../../client/cluster/operations";
 import { isHealthy, isStopped } from "../../../client/cluster/replicas";
@@ -13,7 +13,7 @@ import { becomesHealthy } from "../../../client/cluster/service-control";
 import { machineLogin } from "../../../client/cluster/ssh/login";
 import { onEach } from "../../../client/cluster/ssh/run";
 import { type ApplyOptions, confirm } from "../../deploy/apply";
-import { inSteps, type Steps } from "../../deploy/steps";
+import { deployInPhases, type PhasedDeployer } from "../../deploy/phased-deployer";
 import { forgetPasswordHash } from "../../../client/cluster/state-copy/secret";
 import type { Template } from "../../../client/stacks/template";
 import { COMMAND, print, progress, warn } from "../../../client/terminal/print";
@@ -22,7 +22,7 @@ import { providerSettings } from "../../../client/terraform/provider-settings";
 import { refuseRemovedMachines } from "../../../client/terraform/removed-machines";
 import type { PlannedStack } from "../../../client/terraform/stack-runner";
 import { announcement, type Change, conclusion } from "./messages";
-import { askWorkloads, installedReplicas, startWorkloads, stopMesos, stopWorkloads } from "./workloads";
+import { fetchWorkloads, installedReplicas, startWorkloads, stopMesos, stopWorkloads } from "./workloads";
 import {
   changesMore,
   joinsWithout,
@@ -51,11 +51,11 @@ interface Prepared {
 export async function changePasswords(options: ChangeOptions): Promise<void> {
   if (!options.keepSecret) requireUntracked(process.cwd());
   let done: Prepared | undefined;
-  await inSteps("change-passwords", options, async (steps) => {
-    const prepared = await prepare(steps, options);
+  await deployInPhases("change-passwords", options, async (deployer) => {
+    const prepared = await prepare(deployer, options);
     const names = [...prepared.change.services, ...prepared.change.jobs];
-    await operating(prepared.cluster, { kind: "change of passwords", names, signal: steps.signal }, () =>
-      carryOut(steps, prepared).catch((error: unknown) => {
+    await operating(prepared.cluster, { kind: "change of passwords", names, signal: deployer.signal }, () =>
+      carryOut(deployer, prepared).catch((error: unknown) => {
         progress("the services may be stopped, and stay so until you have run this command again");
         throw error;
       }),
@@ -92,37 +92,41 @@ async function awaitServices(cluster: DeployedCluster, services: readonly string
 }
 
 /** Checks the machines, asks, and plans. The cluster stays as it is. */
-async function prepare(steps: Steps, options: ChangeOptions): Promise<Prepared> {
-  const resources = passwordResources(steps.home.template, steps.path);
-  const skipped = await Promise.all((options.skip ?? []).map((node) => hostOf(steps.cluster, node)));
-  const cluster = await reachablePart(steps.cluster, skipped);
-  const state = await steps.state();
+async function prepare(deployer: PhasedDeployer, options: ChangeOptions): Promise<Prepared> {
+  const resources = passwordResources(deployer.home.template, deployer.path);
+  const skipped = await Promise.all((options.skip ?? []).map((node) => hostOf(deployer.cluster, node)));
+  const cluster = await reachablePart(deployer.cluster, skipped);
+  const state = await deployer.state();
   const groups = state.filter(({ address }) => resources.groups.includes(address));
   const change: Change = {
-    ...(await askWorkloads(cluster)),
+    ...(await fetchWorkloads(cluster)),
     clusterName: cluster.name as string,
-    keepsSecret: options.keepSecret === true,
+    preservesSecret: options.keepSecret === true,
     wasChanged: state.some(({ address, values }) => address === resources.record && values.triggers_replace),
     hasRouters: resources.routers.length > 0,
     groups: groups.map(({ values }) => String(values.name)),
-    skipped: skipped.map((host) => machineName(steps.cluster, host)),
+    skipped: skipped.map((host) => machineName(deployer.cluster, host)),
   };
   announcement(change).forEach(print);
-  await confirm("Stop the services, and go on?", options, steps.signal);
+  await confirm("Stop the services, and go on?", options, deployer.signal);
   const records = skipped.map((host) => machineLogin(cluster, host).record);
-  const planned = await plan(steps, { ...resources, joins: joinsWithout(resources, state, records) }, change);
+  const planned = await plan(
+    deployer,
+    { ...resources, joins: joinsWithout(resources, state, records) },
+    change,
+  );
   return { cluster, change, groups, planned };
 }
 
 /** @throws Error unless all machines answer that are not skipped, and most of the masters are among them */
 async function reachablePart(cluster: DeployedCluster, skipped: readonly string[]): Promise<DeployedCluster> {
-  const isKept = (host: string) => !skipped.includes(host);
-  const masters = cluster.masters.filter(isKept);
+  const isIncluded = (host: string) => !skipped.includes(host);
+  const masters = cluster.masters.filter(isIncluded);
   if (2 * masters.length <= cluster.masters.length)
     throw new Error(
       `--skip must leave most of the masters, got ${masters.length} of ${cluster.masters.length}`,
     );
-  const runs = await onEach(cluster, allHosts(cluster).filter(isKept), "sudo true");
+  const runs = await onEach(cluster, allHosts(cluster).filter(isIncluded), "sudo true");
   const problems = runs.flatMap(({ host, status, stderr }) =>
     status === 0 ? [] : `  ${machineName(cluster, host)}: ${stderr}`,
   );
@@ -133,19 +137,23 @@ async function reachablePart(cluster: DeployedCluster, skipped: readonly string[
 }
 
 /** The secret is on disk before the state or a machine depends on it. */
-async function plan(steps: Steps, resources: PasswordResources, change: Change): Promise<PlannedStack> {
+async function plan(
+  deployer: PhasedDeployer,
+  resources: PasswordResources,
+  change: Change,
+): Promise<PlannedStack> {
   const { record, joins, stored, routers, copies } = resources;
   progress("phase 1 of 4: planning");
-  const checksum = change.keepsSecret ? undefined : saveNewSecret(process.cwd(), change.clusterName);
+  const checksum = change.preservesSecret ? undefined : saveNewSecret(process.cwd(), change.clusterName);
   forgetPasswordHash(process.cwd(), change.clusterName);
   const replaced = [...joins, ...stored, ...(checksum === undefined ? [] : [record])];
   const targets = [...replaced, ...routers, ...copies];
-  const planned = await steps.plan(targets, replaced);
+  const planned = await deployer.plan(targets, replaced);
   if (checksum !== undefined) requireChecksum(planned.plan ?? {}, record, checksum);
   refuseRemovedMachines(planned.plan);
   // Without the old secret, the user cannot deploy them first.
   if (changesMore(planned.plan ?? {}, targets))
-    await steps.ask(
+    await deployer.approve(
       planned,
       ["The machines have other changes that are not deployed yet."],
       "Deploy them too?",
@@ -153,19 +161,22 @@ async function plan(steps: Steps, resources: PasswordResources, change: Change):
   return planned;
 }
 
-async function carryOut(steps: Steps, { cluster, change, groups, planned }: Prepared): Promise<void> {
-  await holdReboots(steps.cluster, progress);
-  steps.signal.throwIfAborted();
+async function carryOut(
+  deployer: PhasedDeployer,
+  { cluster, change, groups, planned }: Prepared,
+): Promise<void> {
+  await suspendReboots(deployer.cluster, progress);
+  deployer.signal.throwIfAborted();
   progress("phase 2 of 4: stopping the services and the masters");
   await stopWorkloads(cluster, change);
-  steps.signal.throwIfAborted();
+  deployer.signal.throwIfAborted();
   await stopMesos(cluster);
 
   progress("phase 3 of 4: sending the passwords");
   // otherwise guard-masters refuses them
   process.env.CDKTF_MESOS_NEW_PASSWORDS = "true";
-  await steps.apply(planned);
-  for (const group of groups) replaceAgents(group, steps.home.template);
+  await deployer.apply(planned);
+  for (const group of groups) replaceAgents(group, deployer.home.template);
 
   progress("phase 4 of 4: starting the services");
   await startWorkloads(cluster, change);

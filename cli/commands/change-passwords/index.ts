@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { WHERE_TO_RUN } from "../../command-line/help";
 import { collect } from "../../command-line/parsers";
-import { applying, stepCommand } from "../../command-line/deploy-options";
+import { applying, phasedCommand } from "../../command-line/deploy-options";
 
 const HELP = `
 It creates a secret, saves it in secrets.auto.tfvars, and sends all machines the
@@ -22,7 +22,7 @@ Exit codes:
   2    the command failed, or you did not confirm
   130  you pressed Ctrl-C`;
 
-export const command: Command = stepCommand("change-passwords")
+export const command: Command = phasedCommand("change-passwords")
   .description("Change the passwords of Mesos, ZooKeeper, Weave and the routers.")
   .option("--keep-secret", "create no secret; send the one that a deploy would use")
   .option("--skip <node>", "leave out a machine that is down; may be given several times", collect)

@@ -6,7 +6,7 @@ import type { Workloads } from "./workloads";
 /** The facts of a change of passwords that concern the user. */
 export interface Change extends Workloads {
   readonly clusterName: string;
-  readonly keepsSecret: boolean;
+  readonly preservesSecret: boolean;
   /** Whether the cluster has its secret from an earlier run of the command. */
   readonly wasChanged: boolean;
   readonly hasRouters: boolean;
@@ -18,35 +18,35 @@ export interface Change extends Workloads {
 
 /** The lines before the question. */
 export function announcement(change: Change): string[] {
-  const { clusterName, keepsSecret, wasChanged, hasRouters, services, jobs, groups, skipped } = change;
-  const kept = wasChanged
+  const { clusterName, preservesSecret, wasChanged, hasRouters, services, jobs, groups, skipped } = change;
+  const preserved = wasChanged
     ? "They stay the same: the secret is the one that this command created earlier, and not 'clusterSecret'."
     : "They are derived from 'clusterSecret', or else from the generated secret or your private key.";
   const certificates =
     "With a new secret, automatic certificates are ordered again. Let's Encrypt issues 5 a week for a name.";
   const effects = [
-    keepsSecret ? kept : `A new secret is saved in ${SECRETS_FILE}. Every later deploy needs it.`,
+    preservesSecret ? preserved : `A new secret is saved in ${SECRETS_FILE}. Every later deploy needs it.`,
     ...listed("These services stop for a few minutes, and lose the data outside their volumes", services),
     ...listed("These jobs wait meanwhile, and a run that has begun is ended", jobs),
-    ...(hasRouters && !(keepsSecret && wasChanged) ? [certificates] : []),
+    ...(hasRouters && !(preservesSecret && wasChanged) ? [certificates] : []),
     ...listed("AWS replaces all machines of these groups", groups),
     ...listed("These machines are left out, and keep their old passwords", skipped),
   ];
   return [
-    `The machines of the cluster ${clusterName} get ${keepsSecret ? "their passwords again" : "new passwords"}.`,
+    `The machines of the cluster ${clusterName} get ${preservesSecret ? "their passwords again" : "new passwords"}.`,
     ...effects.map((line) => `  - ${line}`),
   ];
 }
 
 /** The lines after the change, with everything that is left to the user. */
-export function conclusion({ keepsSecret, skipped }: Change): string[] {
+export function conclusion({ preservesSecret, skipped }: Change): string[] {
   const changed = [
     "The passwords are changed, and the old ones no longer work.",
     `Copy the lines ${SECRETS} and ${CHECKSUMS} of ${SECRETS_FILE} to every other computer that deploys.`,
     `In CI, set TF_VAR_${SECRETS} and TF_VAR_${CHECKSUMS} to their values.`,
   ];
   return [
-    ...(keepsSecret ? ["The machines have their passwords."] : changed),
+    ...(preservesSecret ? ["The machines have their passwords."] : changed),
     ...skipped.map(
       (name) =>
         `Replace or remove ${name}. If it comes back, run: npx ${COMMAND} change-passwords --keep-secret`,

@@ -29,8 +29,8 @@ export function saveNewSecret(project: string, clusterName: string, env = proces
   const checksum = createHash("sha256").update(secret).digest("hex").slice(0, 8);
   const link = path.join(project, SECRETS_FILE);
   const file = fs.existsSync(link) ? fs.realpathSync(link) : link;
-  const withSecret = withWord(textOrEmpty(file), SECRETS, secret, env);
-  const text = withWord(withSecret, CHECKSUMS, `${clusterName}:${checksum}`, env);
+  const withSecret = withToken(textOrEmpty(file), SECRETS, secret, env);
+  const text = withToken(withSecret, CHECKSUMS, `${clusterName}:${checksum}`, env);
   ignoreInGit(project, [SECRETS_FILE]);
   // The file may have the only copy of other passwords, so it is never half written.
   writeWhole(file, text, { mode: 0o600, flush: true });
@@ -38,7 +38,7 @@ export function saveNewSecret(project: string, clusterName: string, env = proces
 }
 
 /** Adds a token to a variable. The file overrides the environment, so it gets the tokens from there too. */
-function withWord(text: string, name: string, word: string, env: NodeJS.ProcessEnv): string {
+function withToken(text: string, name: string, token: string, env: NodeJS.ProcessEnv): string {
   const start = `^(\uFEFF?[ \\t]*${name}[ \\t]*=[ \\t]*)`;
   const line = new RegExp(`${start}"([\\w: -]*)"`, "m");
   const saved = line.exec(text)?.[2];
@@ -46,8 +46,8 @@ function withWord(text: string, name: string, word: string, env: NodeJS.ProcessE
     throw new Error(
       `${name} in ${SECRETS_FILE} must be words in double quotes on one line; correct that line`,
     );
-  const words = `${env[`TF_VAR_${name}`] ?? ""} ${saved ?? ""} ${word}`.match(/[\w:-]+/g);
-  const value = `"${[...new Set(words)].join(" ")}"`;
+  const tokens = `${env[`TF_VAR_${name}`] ?? ""} ${saved ?? ""} ${token}`.match(/[\w:-]+/g);
+  const value = `"${[...new Set(tokens)].join(" ")}"`;
   if (saved !== undefined) return text.replace(line, `$1${value}`);
   return `${text}${text === "" || text.endsWith("\n") ? "" : "\n"}${name} = ${value}\n`;
 }

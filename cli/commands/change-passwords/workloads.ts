@@ -4,10 +4,10 @@ import type { Declaration } from "../../../machines/protocol/declaration-format"
 import type { Cause } from "../../../machines/protocol/requests/operations";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { machineName, withMasters } from "../../../client/cluster/machine-names";
-import { askAny, mastersOf } from "../../../client/cluster/launcher";
+import { requestAny, mastersOf } from "../../../client/cluster/launcher";
 import { NotDeployed } from "../../../client/cluster/not-deployed";
 import {
-  askReplicas,
+  queryReplicas,
   declaredReplicas,
   hasCompleted,
   isStopped,
@@ -45,13 +45,13 @@ const isOwn = (cause?: Cause): boolean => cause?.kind === "change of passwords";
  *
  * @throws Error if a master could not start one of them again
  */
-export async function askWorkloads(cluster: DeployedCluster): Promise<Workloads> {
-  const declarations = await askAny(cluster, "declarations", {}).catch(noneWithoutLauncher);
+export async function fetchWorkloads(cluster: DeployedCluster): Promise<Workloads> {
+  const declarations = await requestAny(cluster, "declarations", {}).catch(noneWithoutLauncher);
   const replicas = await installedReplicas(cluster);
   const workloads = workloadsAmong(replicas, declarations);
   const isRepeated = declarations.some(({ stoppedFor }) => isOwn(stoppedFor));
   // After an interruption, or without Mesos, only this command can bring the cluster back.
-  if (!isRepeated && cluster.masters.length > 1 && (await mesosAnswers(cluster)))
+  if (!isRepeated && cluster.masters.length > 1 && (await mesosResponds(cluster)))
     await requireOnAllMasters(cluster, [...workloads.services, ...workloads.jobs]);
   return workloads;
 }
@@ -61,7 +61,7 @@ async function requireOnAllMasters(cluster: DeployedCluster, names: readonly str
   const problems: string[] = [];
   for (const master of cluster.masters.slice(1)) {
     const alone = withMasters(cluster, [master]);
-    const declarations = await askAny(alone, "declarations", {}).catch(noneWithoutLauncher);
+    const declarations = await requestAny(alone, "declarations", {}).catch(noneWithoutLauncher);
     const known = [
       ...(await installedReplicas(alone)).map(({ service }) => service),
       ...declarations.map(({ name }) => name),
@@ -96,7 +96,7 @@ function noneWithoutLauncher(error: Error): [] {
 /** Stops the tasks cleanly, while the old passwords still work. */
 export async function stopWorkloads(cluster: DeployedCluster, workloads: Workloads): Promise<void> {
   // After an interruption, or with a wrong secret, Mesos only works again once this command has finished.
-  if (await mesosAnswers(cluster)) await forEach(cluster, "stop", workloads);
+  if (await mesosResponds(cluster)) await forEach(cluster, "stop", workloads);
   else progress("  Mesos does not answer, so no task can be stopped; going on");
 }
 
@@ -113,8 +113,8 @@ export function startWorkloads(cluster: DeployedCluster, workloads: Workloads): 
   return forEach(cluster, "start", workloads);
 }
 
-function mesosAnswers(cluster: DeployedCluster): Promise<boolean> {
-  return askReplicas(cluster).then(
+function mesosResponds(cluster: DeployedCluster): Promise<boolean> {
+  return queryReplicas(cluster).then(
     () => true,
     () => false,
   );

@@ -8,15 +8,15 @@ import { readProject, stackNames } from "../../../client/stacks/stack-files";
  * The completions of the last of these arguments. Without any, the shell offers files. It runs no synth and asks no machine, so that Tab
  * stays quick.
  */
-export function candidates(words: readonly string[], project: string): string[] {
-  const begun = words.at(-1) ?? "";
-  const before = words.slice(0, -1);
+export function candidates(args: readonly string[], project: string): string[] {
+  const begun = args.at(-1) ?? "";
+  const before = args.slice(0, -1);
   if (before.includes("--")) return [];
-  const all = before.at(-1) === "--stack" ? stackNames(project) : wordsAfter(before, begun, project);
+  const all = before.at(-1) === "--stack" ? stackNames(project) : candidatesAfter(before, begun, project);
   return [...new Set(all)].filter((word) => word.startsWith(begun) && /^[\w.-]+$/.test(word));
 }
 
-function wordsAfter(before: readonly string[], begun: string, project: string): readonly string[] {
+function candidatesAfter(before: readonly string[], begun: string, project: string): readonly string[] {
   const name = commandIn(before);
   if (name === undefined) {
     if (!begun.startsWith("-")) return [...COMMANDS.map((one) => one.name), "help"];

@@ -39,7 +39,7 @@ export function reportLines(
     ["Warnings", findings.warning],
     ["Refused", findings.refused],
   ];
-  const verdict =
+  const conclusion =
     findings.refused.length > 0
       ? `It cannot run, for ${plural(findings.refused.length, "reason")}. Change the file, or override it with a second one.`
       : `It can run. To make a project for it: npx ${COMMAND} new FOLDER ${flags.join(" ")}`;
@@ -47,7 +47,7 @@ export function reportLines(
     ...sections.flatMap(([title, lines]) =>
       lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`), ""],
     ),
-    verdict,
+    conclusion,
     ...(findings.refused.length > 0
       ? remedyLines(inspection.remedies)
       : [...choiceLines(choices), ...unsetSecretLines(inspection)]),

@@ -25,7 +25,7 @@ export interface VolumeView {
 
 /** @throws Error unless exactly one argument is NAME:PATH */
 export function endsOf(source: string, target: string): Ends {
-  const [from, to] = [source, target].map((word) => /^([^./:][^/:]*):(.*)$/s.exec(word));
+  const [from, to] = [source, target].map((arg) => /^([^./:][^/:]*):(.*)$/s.exec(arg));
   const [, name, path = ""] = from ?? to ?? [];
   const got = `got ${JSON.stringify(source)} and ${JSON.stringify(target)}`;
   if (name === undefined) throw new Error(`one argument must be SERVICE:PATH or VOLUME:PATH, ${got}`);

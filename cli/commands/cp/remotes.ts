@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { Remote } from "../../../machines/agent/copy/system/local-end";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import {
-  askReplicas,
+  queryReplicas,
   declaredReplicas,
   replicaName,
   type ReplicaStatus,
@@ -81,7 +81,7 @@ async function survey(
 ): Promise<{ all: ReplicaStatus[]; outage?: string }> {
   if (isVolume && choice.volume) return { all: [] };
   try {
-    return { all: await askReplicas(cluster) };
+    return { all: await queryReplicas(cluster) };
   } catch (error) {
     const outage = (error as Error).message;
     try {

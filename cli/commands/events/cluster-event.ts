@@ -15,7 +15,7 @@ export function plainEvent(event: ClusterEvent): ClusterEvent {
   };
 }
 
-const WORDS: Readonly<Record<string, string>> = {
+const PHRASES: Readonly<Record<string, string>> = {
   healthy: "is healthy",
   unhealthy: "is unhealthy",
   moving: "is moving to another agent",
@@ -39,7 +39,7 @@ export function eventLine(event: ClusterEvent, cluster: ClusterMachines): string
   const subject = task?.replace(/-\d{14}$/, "") ?? machine;
   const place = task !== undefined && machine !== undefined && kind !== "moving" ? ` on ${machine}` : "";
   const why = reason ?? (kind === "failed" ? state : undefined);
-  return `${localTime(time)} ${subject} ${WORDS[kind] ?? kind}${place}${why === undefined ? "" : `: ${withMachineNames(cluster, why)}`}`;
+  return `${localTime(time)} ${subject} ${PHRASES[kind] ?? kind}${place}${why === undefined ? "" : `: ${withMachineNames(cluster, why)}`}`;
 }
 
 function releaseLine({

@@ -26,7 +26,7 @@ interface EventsOptions {
 }
 
 /** How long a new event is buffered, in case another master knows its reason, in milliseconds. */
-const HOLD_MS = 1_000;
+const BUFFER_MS = 1_000;
 
 /** Delay before reconnecting to a master, in milliseconds. */
 const RETRY_MS = 5_000;
@@ -81,7 +81,7 @@ async function events(
   if (typed.some((name) => !/^[a-z]([a-z0-9-]*[a-z0-9])?$/.test(name)))
     return events(cluster, await deployedNames(cluster, typed), options);
   const service = typed.length === 1 ? typed[0] : undefined;
-  const merged = await askMasters(cluster, service);
+  const merged = await fetchEvents(cluster, service);
   const past = merged.take();
   // a service that was removed has events; a short name has none, and neither has a misspelt one
   const found = typed.filter((name) => past.some(({ service }) => service === name));
@@ -101,19 +101,19 @@ async function events(
   };
   show(past);
   if (follow === true) return followMasters(cluster, service, merged, show);
-  const limits = Object.entries({ since, until }).map(([word, time]) =>
-    time === undefined ? "" : ` ${word} ${localTime(time)}`,
+  const limits = Object.entries({ since, until }).map(([flag, time]) =>
+    time === undefined ? "" : ` ${flag} ${localTime(time)}`,
   );
   if (!past.some(isShown)) warn(`no events${limits.join("")}`);
 }
 
-async function askMasters(cluster: DeployedCluster, service?: string): Promise<MergedEvents> {
+async function fetchEvents(cluster: DeployedCluster, service?: string): Promise<MergedEvents> {
   const merged = new MergedEvents();
   const onEvent = (some: readonly ClusterEvent[], master: string) =>
     some.forEach((one) => merged.add(master, plainEvent(one)));
-  const answers = await mastersOf(cluster).each("events", { service }, { onEvent });
-  const failures = answers.flatMap(({ error }) => (error ? failureOf(cluster, error) : []));
-  if (failures.length === answers.length)
+  const responses = await mastersOf(cluster).each("events", { service }, { onEvent });
+  const failures = responses.flatMap(({ error }) => (error ? failureOf(cluster, error) : []));
+  if (failures.length === responses.length)
     throw new Error(`no master could be queried: ${failures.join("; ")}`);
   failures.forEach(warn);
   return merged;
@@ -135,7 +135,7 @@ async function followMasters(
   const end = new AbortController();
   const abort = () => end.abort();
   process.on("SIGINT", abort).on("SIGTERM", abort).stdout.on("error", abort);
-  const printer = setInterval(() => show(merged.take(Date.now() - HOLD_MS)), HOLD_MS / 4);
+  const printer = setInterval(() => show(merged.take(Date.now() - BUFFER_MS)), BUFFER_MS / 4);
   // A master that hangs must not delay the end.
   for (const master of cluster.masters) void followMaster(cluster, master, service, merged, end.signal);
   await once(end.signal, "abort");

@@ -43,8 +43,12 @@ export async function enterTask(cluster: DeployedCluster, host: string, entry: E
   ];
   const line = enterTaskLine(args, settings);
   const login = sshArgs(cluster, host);
-  const words = hasTerminal ? ["-t", ...login, loginShellLine(line)] : ["-T", ...login, outputLine(line)];
-  const ssh = spawn("ssh", words, { stdio: [entry.isDetached ? "ignore" : "inherit", "pipe", "pipe"] });
+  const sshArguments = hasTerminal
+    ? ["-t", ...login, loginShellLine(line)]
+    : ["-T", ...login, outputLine(line)];
+  const ssh = spawn("ssh", sshArguments, {
+    stdio: [entry.isDetached ? "ignore" : "inherit", "pipe", "pipe"],
+  });
   endingErrors(ssh);
   let interrupt: number | undefined;
   onEndSignals((exitCode) => {

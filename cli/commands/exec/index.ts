@@ -1,6 +1,6 @@
 import { cluster } from "../../../client/cluster/chosen-cluster";
-import { askAny } from "../../../client/cluster/launcher";
-import { askReplicas, runningReplica } from "../../../client/cluster/replicas";
+import { requestAny } from "../../../client/cluster/launcher";
+import { queryReplicas, runningReplica } from "../../../client/cluster/replicas";
 import {
   ContainerCommand,
   type ContainerOptions,
@@ -48,15 +48,15 @@ export const command: ContainerCommand = new ContainerCommand("exec")
   .addHelpText("after", HELP)
   .action(exec);
 
-async function exec(name: string, words: readonly string[], options: ExecOptions): Promise<void> {
+async function exec(name: string, given: readonly string[], options: ExecOptions): Promise<void> {
   const { index, user, workdir, detach: isDetached } = options;
-  if (isDetached && words.length === 0) throw new Error("--detach needs a command");
+  if (isDetached && given.length === 0) throw new Error("--detach needs a command");
   const variables = variablesOf(options);
   const deployed = await cluster();
-  const { replica, task } = runningReplica(chosenReplicas(await askReplicas(deployed), name, index), name);
+  const { replica, task } = runningReplica(chosenReplicas(await queryReplicas(deployed), name, index), name);
   const host = await loginHost(deployed, replica, task);
-  const { variables: declared } = await askAny(deployed, "describe-task", { task: replica.task });
-  const args = [task.framework, declared.join(" "), ...(words.length > 0 ? words : SHELL)];
+  const { variables: declared } = await requestAny(deployed, "describe-task", { task: replica.task });
+  const args = [task.framework, declared.join(" "), ...(given.length > 0 ? given : SHELL)];
   const entry = {
     args,
     variables,

@@ -3,8 +3,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Command } from "commander";
 import { cluster as chosenCluster } from "../../../client/cluster/chosen-cluster";
 import { isInScope } from "../../../client/cluster/environment-scope";
-import { askAny } from "../../../client/cluster/launcher";
-import { firstToAnswer, runScript } from "../../../client/cluster/ssh/run";
+import { requestAny } from "../../../client/cluster/launcher";
+import { firstReachable, runScript } from "../../../client/cluster/ssh/run";
 import { numberParser } from "../../command-line/parsers";
 import { printReport } from "../../../client/terminal/print";
 import type { ResultOf } from "../../../machines/protocol/requests";
@@ -13,7 +13,7 @@ import { plural } from "../../../lib/contracts/plural";
 import { textTable } from "../../../client/terminal/text";
 import { parsed } from "../../../lib/contracts/attempt";
 
-const ASK_HEALTH = path.join(__dirname, "bin/ask-health");
+const QUERY_HEALTH = path.join(__dirname, "bin/ask-health");
 
 const HELP = `
 An agent requests the health check of each service by its name in the cluster,
@@ -37,17 +37,17 @@ export const command: Command = new Command("health")
 
 async function health({ timeout }: { timeout: number }): Promise<void> {
   const cluster = await chosenCluster();
-  const checks = await askAny(cluster, "health-checks", {});
+  const checks = await requestAny(cluster, "health-checks", {});
   const addresses = healthAddresses(checks.filter(({ service }) => isInScope(cluster, service)));
   if (addresses.length === 0) throw new Error("the cluster has no service with an HTTP health check");
-  const agent = firstToAnswer(cluster, cluster.agents);
+  const agent = firstReachable(cluster, cluster.agents);
   const found = new Map<string, ServiceHealth>();
   const unhealthy = () => addresses.filter(({ service }) => found.get(service)?.trouble !== "");
   for (const deadline = Date.now() + timeout * 1000; ; await sleep(POLL_MS)) {
-    const asked = unhealthy();
-    const args = asked.map(({ url }) => url);
-    const answers = runScript(cluster, agent, { file: ASK_HEALTH, args });
-    for (const one of healthOf(asked, answers)) found.set(one.service, one);
+    const queried = unhealthy();
+    const args = queried.map(({ url }) => url);
+    const responses = runScript(cluster, agent, { file: QUERY_HEALTH, args });
+    for (const one of healthOf(queried, responses)) found.set(one.service, one);
     if (unhealthy().length === 0 || Date.now() + POLL_MS > deadline) break;
   }
   printReport({ lines: healthLines([...found.values()]), ok: unhealthy().length === 0 });
@@ -79,8 +79,10 @@ export function healthAddresses(checks: ResultOf<"health-checks">): HealthAddres
  * Health of each service, from the output of `ask-health`. A service is healthy when it answers and reports no dependency that is
  * not OK.
  */
-export function healthOf(addresses: readonly HealthAddress[], answers: string): ServiceHealth[] {
-  const byUrl = new Map(answers.split("\n").map((line) => [line.split("\t")[0], line.split("\t").slice(1)]));
+export function healthOf(addresses: readonly HealthAddress[], responses: string): ServiceHealth[] {
+  const byUrl = new Map(
+    responses.split("\n").map((line) => [line.split("\t")[0], line.split("\t").slice(1)]),
+  );
   return addresses.map(({ service, url }) => {
     const [status = "000", why = "", body = ""] = byUrl.get(url) ?? [];
     if (status === "000") return { service, trouble: `no answer: ${why || "unknown cause"}` };
@@ -92,9 +94,9 @@ export function healthOf(addresses: readonly HealthAddress[], answers: string): 
 /** Table for people, at most 80 columns wide: the health of each service, and how many are healthy. */
 export function healthLines(services: readonly ServiceHealth[]): string[] {
   const widest = Math.max(...services.map(({ service }) => service.length), "service".length);
-  const room = 80 - widest - "  unhealthy  ".length;
+  const freeColumns = 80 - widest - "  unhealthy  ".length;
   const rows = services.flatMap(({ service, trouble }) => {
-    const [first = "", ...others] = folded(trouble, room);
+    const [first = "", ...others] = folded(trouble, freeColumns);
     return [
       [service, trouble === "" ? "healthy" : "unhealthy", first],
       ...others.map((line) => ["", "", line]),

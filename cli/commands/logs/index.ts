@@ -5,8 +5,8 @@ import { DROPPED_OUTPUT } from "../../../machines/protocol/script-lines";
 import { cluster } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { machineName, withMachineNames } from "../../../client/cluster/machine-names";
-import { askJobs, jobNames } from "../../../client/cluster/jobs";
-import { askAny, mastersOf } from "../../../client/cluster/launcher";
+import { queryJobs, jobNames } from "../../../client/cluster/jobs";
+import { requestAny, mastersOf } from "../../../client/cluster/launcher";
 import type { Listeners } from "../../../client/cluster/launcher/session";
 import { declaredReplicas, isHealthy, type ReplicaStatus } from "../../../client/cluster/replicas";
 import { serviceNames, expandedName } from "../../../client/cluster/service-names";
@@ -16,7 +16,7 @@ import { pastTime, wholeNumber } from "../../command-line/parsers";
 import { checkPeriod } from "../../command-line/period";
 import { COMMAND, warn } from "../../../client/terminal/print";
 import { localTime } from "../../../client/terminal/past-time";
-import { type KeptLine, keptLines, lastOfEach } from "./kept-lines";
+import { type StoredLine, storedLines, lastOfEach } from "./stored-lines";
 
 interface LogsOptions {
   readonly follow?: boolean;
@@ -92,31 +92,31 @@ checkPeriod(command);
 async function logs(cluster: DeployedCluster, typed: readonly string[], options: LogsOptions): Promise<void> {
   const hasPeriod = (options.since ?? options.until) !== undefined;
   const lines = options.tail ?? (hasPeriod ? Infinity : DEFAULT_LINES);
-  const readsKept = hasPeriod || options.timestamps || lines === Infinity;
+  const readsStored = hasPeriod || options.timestamps || lines === Infinity;
   // Docker prints all lines by default, so people may not expect a limit.
   let mayNeedNote = options.tail === undefined && !hasPeriod;
   const mentionLimit = (isCut: boolean): void => {
     if (!mayNeedNote || !isCut) return;
     mayNeedNote = false;
-    const order = readsKept ? "" : ", stdout before stderr";
+    const order = readsStored ? "" : ", stdout before stderr";
     warn(
       `showing the last ${DEFAULT_LINES} lines of each log${order}; for all lines in the order of time, add --tail all`,
     );
   };
   const printing = { ...options, mentionLimit };
-  if (readsKept) await printKept(cluster, typed, lines, printing);
-  if (!readsKept || options.follow) await printLast(cluster, typed, readsKept ? 0 : lines, printing);
+  if (readsStored) await printStored(cluster, typed, lines, printing);
+  if (!readsStored || options.follow) await printLast(cluster, typed, readsStored ? 0 : lines, printing);
 }
 
 /** Prints the output that agents store. With full names, this also works for a removed service, and while no master answers. */
-async function printKept(
+async function printStored(
   cluster: DeployedCluster,
   typed: readonly string[],
   count: number,
   { since = 0, until = Math.ceil(Date.now() / 1000), logPrefix, timestamps, mentionLimit }: Printing,
 ): Promise<void> {
   const read = (names: readonly string[]) =>
-    names.length > 0 ? keptLines(cluster, names, since, until) : [];
+    names.length > 0 ? storedLines(cluster, names, since, until) : [];
   let names = [...new Set(typed)];
   let lines = await read(names.filter((name) => /^[a-z0-9-]+$/.test(name)));
   const found = new Set(lines.map(({ replica }) => replica.replace(/-\d+$/, "")));
@@ -131,10 +131,10 @@ async function printKept(
   if (lines.length === 0) {
     warn(`${names.join(", ")} wrote nothing from ${localTime(since)} to ${localTime(until)}`);
     // The log has the reason only at the start of a task.
-    for (const { name, spec } of await askAny(cluster, "declarations", {}).catch(() => []))
+    for (const { name, spec } of await requestAny(cluster, "declarations", {}).catch(() => []))
       if (names.includes(name) && spec?.container?.dropsOutput) warn(`${name}: ${DROPPED_OUTPUT}`);
   }
-  const shown = ({ time, replica, stream, text }: KeptLine) =>
+  const shown = ({ time, replica, stream, text }: StoredLine) =>
     `${logPrefix || timestamps ? `${localTime(time)} ` : ""}${logPrefix ? `${replica} ${stream} | ` : ""}${text}\n`;
   process.stdout.write(last.map(shown).join(""));
 }
@@ -148,7 +148,7 @@ async function printLast(
 ): Promise<void> {
   const { follow, runs, logPrefix, mentionLimit } = options;
   const [{ jobs: states, master = "" }, replicas] = await Promise.all([
-    askJobs(cluster),
+    queryJobs(cluster),
     declaredReplicas(cluster),
   ]);
   const jobs = states.map(({ job }) => job);
@@ -178,7 +178,7 @@ async function printLast(
   // Without --follow, nothing is printed before the whole answer has come, so both requests can share a round trip.
   if (follow) await records;
   await printLog(
-    (to) => askAny(cluster, "service-log", { services, lines, follow }, to).finally(() => records),
+    (to) => requestAny(cluster, "service-log", { services, lines, follow }, to).finally(() => records),
     options,
   );
 }
@@ -207,7 +207,7 @@ function orAll(names: readonly string[], replicas: readonly ReplicaStatus[]): st
 }
 
 async function printLog(
-  ask: (listeners: Listeners<"service-log">) => Promise<unknown>,
+  request: (listeners: Listeners<"service-log">) => Promise<unknown>,
   { follow, logPrefix, mentionLimit }: Printing,
 ): Promise<void> {
   const show = (part: LogLines) => process.stdout.write(logText(logPrefix ? part : { lines: part.lines }));
@@ -215,14 +215,14 @@ async function printLog(
     // Ctrl-C is the normal way to end it.
     const exit = () => process.exit(0);
     process.on("SIGINT", exit).on("SIGTERM", exit);
-    return void (await ask({ onEvent: show, onLog: (line) => warn(line) }).catch(async (error: Error) => {
+    return void (await request({ onEvent: show, onLog: (line) => warn(line) }).catch(async (error: Error) => {
       await sleep(SIGNAL_MS);
       throw error;
     }));
   }
   // If a master is lost, the next one begins again.
   let [parts, from]: [LogLines[], string] = [[], ""];
-  await ask({
+  await request({
     onEvent(part, host) {
       if (host !== from) [parts, from] = [[], host];
       parts.push(part);

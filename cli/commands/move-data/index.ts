@@ -3,24 +3,24 @@ import { IMAGE_VOLUMES_PATH } from "../../../lib/contracts/definition-format";
 import { synthesizedProject } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster, DeployedProject } from "../../../client/cluster/deployed-cluster";
 import { skipSynthOption, withEditsOption } from "../../command-line/deploy-options";
-import { applyKeepingMachines, type ApplyOptions, checkPlan } from "../../deploy/machines/machine-stack";
+import { applyPreservingMachines, type ApplyOptions, checkPlan } from "../../deploy/machines/machine-stack";
 import type { EditOptions } from "../../deploy/machines/other-edits";
 import { buildsAndChecks } from "../../deploy/prepare-first";
 import { hostOf } from "../../../client/cluster/nodes";
 import { operating } from "../../../client/cluster/operations";
-import { askJobs } from "../../../client/cluster/jobs";
-import { askReplicas, type ReplicaStatus } from "../../../client/cluster/replicas";
+import { queryJobs } from "../../../client/cluster/jobs";
+import { queryReplicas, type ReplicaStatus } from "../../../client/cluster/replicas";
 import { firstLine, outputOf } from "../../../client/cluster/ssh/stream";
 import type { SynthOptions } from "../../../client/stacks/current-stacks";
 import { type PlanScope, StackRunner } from "../../../client/terraform/stack-runner";
 import { volumeNamed } from "../../../client/cluster/volumes/deployed-volumes";
 import { startVolumeData, switchData, unpack } from "../../../client/cluster/volumes/volume-data";
-import { holdingVolume } from "../../../client/cluster/volumes/volume-lock";
+import { withVolumeLock } from "../../../client/cluster/volumes/volume-lock";
 import { stopForOperation } from "../../../client/cluster/volumes/volume-users";
 import { CLUSTER_HELP } from "../../command-line/help";
 import { COMMAND, print, progress } from "../../../client/terminal/print";
 import { type DeclaredTask, declaredTasks, offersIn, refuseShared } from "./declared-volumes";
-import { makingRoom } from "./make-room";
+import { freeingCapacity } from "./free-capacity";
 import { isOfApplication, recordedTasks } from "./recorded-tasks";
 
 /** Interval of the keep-alive that makes an agent keep its task frozen, in milliseconds. */
@@ -52,11 +52,11 @@ export const command: Command = new Command("move-data")
  * @throws Error if a phase fails; a task whose data was not copied goes on
  */
 async function moveData(project: DeployedProject, { withEdits }: EditOptions): Promise<void> {
-  const replicas = await askReplicas(await project.cluster());
+  const replicas = await queryReplicas(await project.cluster());
   const tasks = await tasksToMove(project, replicas, { withEdits });
   if (tasks.length === 0)
     return print("nothing to do: no live task lacks the volumes that the synthesized stacks declare");
-  refuseShared(tasks, [...replicas, ...(await askJobs(await project.cluster())).jobs]);
+  refuseShared(tasks, [...replicas, ...(await queryJobs(await project.cluster())).jobs]);
   // This refuses a service with several replicas before another one is stopped.
   for (const task of tasks) sourceOf(replicas, task);
   const edits = { withEdits, movesData: true, intended: tasks.map(({ name }) => name) };
@@ -80,7 +80,7 @@ async function moveData(project: DeployedProject, { withEdits }: EditOptions): P
   // To refuse edits now would leave the services down.
   const checked = { edits: { withEdits: true, movesData: true } };
   try {
-    for (const runner of runners) await makingRoom(await project.cluster(), deploy(runner, checked, {}));
+    for (const runner of runners) await freeingCapacity(await project.cluster(), deploy(runner, checked, {}));
   } catch (error) {
     progress(`the data is in its volumes; to start the services with it, run: npx ${COMMAND} deploy`);
     throw error;
@@ -144,36 +144,36 @@ async function createVolumes(project: DeployedProject, edits: EditOptions): Prom
 
 async function deploy(runner: StackRunner, options: ApplyOptions, scope: PlanScope): Promise<void> {
   progress(`deploying ${runner.name}`);
-  await applyKeepingMachines(runner, scope, options);
+  await applyPreservingMachines(runner, scope, options);
 }
 
 /** Copies the data of a task while it is frozen, and stops its service. */
 async function moveTask(cluster: DeployedCluster, task: DeclaredTask): Promise<void> {
   const { name, volumes } = task;
-  const running = sourceOf(await askReplicas(cluster), task);
+  const running = sourceOf(await queryReplicas(cluster), task);
   if (running === undefined) return;
   const host = await hostOf(cluster, running.agent);
-  const hold = startVolumeData(cluster, host, "hold", running.task);
-  const alive = setInterval(() => hold.input.write("\n"), ALIVE_MS);
+  const freezer = startVolumeData(cluster, host, "hold", running.task);
+  const alive = setInterval(() => freezer.input.write("\n"), ALIVE_MS);
   try {
-    const pid = await firstLine(hold);
+    const pid = await firstLine(freezer);
     for (const { name: volumeName, path, subPath } of volumes) {
       const volume = volumeNamed(cluster, volumeName);
       progress(`copying ${path} of ${name} to the volume ${volumeName}`);
-      await holdingVolume(cluster, volume, { kind: "move" }, async (held) => {
-        await unpack(cluster, held, outputOf(startVolumeData(cluster, host, "pack-container", pid, path)));
-        await switchData(cluster, held, { subPath });
+      await withVolumeLock(cluster, volume, { kind: "move" }, async (locked) => {
+        await unpack(cluster, locked, outputOf(startVolumeData(cluster, host, "pack-container", pid, path)));
+        await switchData(cluster, locked, { subPath });
       });
     }
     // rejects if the task has resumed meanwhile
-    await Promise.race([hold.ended, Promise.resolve()]);
+    await Promise.race([freezer.ended, Promise.resolve()]);
     await stopForOperation(cluster, name);
-    hold.input.write("kill\n");
+    freezer.input.write("kill\n");
   } finally {
     clearInterval(alive);
-    hold.input.end();
+    freezer.input.end();
   }
-  await hold.ended;
+  await freezer.ended;
 }
 
 /** @throws Error if the data is in a volume, and no container can give it: the service would start without it */

@@ -7,7 +7,7 @@ import {
   lossText,
   recordedServices,
 } from "../../../lib/contracts/data-losses";
-import { hasDataRecord, lostData } from "../../deploy/kept-data";
+import { hasDataRecord, lostData } from "../../deploy/data-guard";
 import { readStack, stackFolder } from "../../../client/stacks/stack-files";
 import { allResourcesOf } from "../../../client/stacks/template";
 import { StackRunner } from "../../../client/terraform/stack-runner";

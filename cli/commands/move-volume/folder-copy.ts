@@ -66,7 +66,7 @@ export class FolderCopy {
   }
 
   /** A line for a move that has stopped after the switch. The next run may copy the old data again. */
-  public keepAdvice(): string {
+  public retainAdvice(): string {
     const [{ name }, agent] = [this.volume, machineName(this.source[0], this.volume.agent)];
     return `the old data of ${name} is in ${this.retired} on ${agent}; keep it until move-volume has succeeded`;
   }

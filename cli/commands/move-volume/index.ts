@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { CLUSTER_HELP } from "../../command-line/help";
-import { applying, stepCommand } from "../../command-line/deploy-options";
+import { applying, phasedCommand } from "../../command-line/deploy-options";
 
 const HELP = `
 First give the volume another agent in the program: volumeHost of a
@@ -13,7 +13,7 @@ new agent, or copied by a snapshot if that is in another zone. After a failure
 or Ctrl-C, run the command again.
 ${CLUSTER_HELP}`;
 
-export const command: Command = stepCommand("move-volume")
+export const command: Command = phasedCommand("move-volume")
   .description("Move each volume that the program has on another agent there, with its data and its tasks.")
   .option("--start-empty", "let folders whose old agent does not answer start empty")
   .addHelpText("after", HELP)

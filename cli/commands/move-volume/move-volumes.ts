@@ -1,7 +1,7 @@
 /** Moves volumes to other agents. */
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { machineName } from "../../../client/cluster/machine-names";
-import { holdReboots } from "../../../client/cluster/machines/night-reboots";
+import { suspendReboots } from "../../../client/cluster/machines/night-reboots";
 import { onEach } from "../../../client/cluster/ssh/run";
 import { SSH_COULD_NOT_CONNECT } from "../../../client/cluster/ssh/ssh-args";
 import {
@@ -10,12 +10,12 @@ import {
   volumeNamed,
 } from "../../../client/cluster/volumes/deployed-volumes";
 import { makeSnapshot, newestSnapshot } from "../../../client/cluster/volumes/snapshots";
-import { askVolumes, noteBackups } from "../../../client/cluster/volumes/volume-states";
-import { holdingVolumes } from "../../../client/cluster/volumes/volume-lock";
+import { queryVolumes, noteBackups } from "../../../client/cluster/volumes/volume-states";
+import { withVolumeLocks } from "../../../client/cluster/volumes/volume-lock";
 import { startUsers, stopUsers, usersOf } from "../../../client/cluster/volumes/volume-users";
 import type { ApplyOptions } from "../../deploy/apply";
 import type { PlannedStack } from "../../../client/terraform/stack-runner";
-import { inSteps, type Steps } from "../../deploy/steps";
+import { deployInPhases, type PhasedDeployer } from "../../deploy/phased-deployer";
 import { COMMAND, print, progress } from "../../../client/terminal/print";
 import { refuseRemovedMachines } from "../../../client/terraform/removed-machines";
 import { FolderCopy } from "./folder-copy";
@@ -28,52 +28,57 @@ export interface MoveOptions extends ApplyOptions {
 
 /** @throws Error if the program's edit is refused, or a phase fails; the next call continues */
 export function moveVolumes(options: MoveOptions): Promise<void> {
-  const work = async (steps: Steps) => {
-    const pending: Steps[] = [];
-    for (const one of [steps, ...steps.others]) if ((await movesIn(one, steps)).length > 0) pending.push(one);
+  const work = async (deployer: PhasedDeployer) => {
+    const pending: PhasedDeployer[] = [];
+    for (const one of [deployer, ...deployer.others])
+      if ((await movesIn(one, deployer)).length > 0) pending.push(one);
     if (pending.length === 0) {
       progress("every volume is on the agent that the program names; deploying what is left");
-      return steps.deployAll();
+      return deployer.deployAll();
     }
-    if (pending[0] !== steps) await deployMachines(steps);
+    if (pending[0] !== deployer) await deployMachines(deployer);
     const moves: Move[] = [];
-    for (const one of pending) moves.push(...(await moveAll(one, () => movesIn(one, steps), options)));
-    await steps.deployOthers();
+    for (const one of pending) moves.push(...(await moveAll(one, () => movesIn(one, deployer), options)));
+    await deployer.deployOthers();
     print(
-      `done; ${moves.map(({ from, to }) => `${from.name} is on ${machineName(steps.cluster, to)}`).join(", ")}`,
+      `done; ${moves.map(({ from, to }) => `${from.name} is on ${machineName(deployer.cluster, to)}`).join(", ")}`,
     );
   };
-  return inSteps("move-volume", options, work, true);
+  return deployInPhases("move-volume", options, work, true);
 }
 
 /** The moves of one stack. The state of the cluster's stack has the machines. */
-async function movesIn(steps: Steps, ofCluster: Steps): Promise<Move[]> {
-  const { volumes = [], name } = steps.cluster;
-  if (steps !== ofCluster && declaredVolumes(steps.home.template, name).length === 0) return [];
+async function movesIn(deployer: PhasedDeployer, ofCluster: PhasedDeployer): Promise<Move[]> {
+  const { volumes = [], name } = deployer.cluster;
+  if (deployer !== ofCluster && declaredVolumes(deployer.home.template, name).length === 0) return [];
   const machines =
-    steps === ofCluster ? [] : (await ofCluster.state()).filter(({ type }) => type === "aws_instance");
-  return movesOf(volumes, steps.home.template, [...(await steps.state()), ...machines]);
+    deployer === ofCluster ? [] : (await ofCluster.state()).filter(({ type }) => type === "aws_instance");
+  return movesOf(volumes, deployer.home.template, [...(await deployer.state()), ...machines]);
 }
 
 /** Deploys the cluster's stack, from which another stack learns of the new agent. */
-async function deployMachines(steps: Steps): Promise<void> {
-  const planned = await steps.plan();
+async function deployMachines(deployer: PhasedDeployer): Promise<void> {
+  const planned = await deployer.plan();
   refuseRemovedMachines(planned.plan);
-  await steps.ask(planned, [], `Deploy ${steps.home.name} first?`);
-  await steps.apply(planned);
+  await deployer.approve(planned, [], `Deploy ${deployer.home.name} first?`);
+  await deployer.apply(planned);
 }
 
-async function moveAll(steps: Steps, find: () => Promise<Move[]>, options: MoveOptions): Promise<Move[]> {
+async function moveAll(
+  deployer: PhasedDeployer,
+  find: () => Promise<Move[]>,
+  options: MoveOptions,
+): Promise<Move[]> {
   let moves = await find();
-  const lost = await lostFolders(steps.cluster, moves, options);
+  const lost = await lostFolders(deployer.cluster, moves, options);
   if (lost.length > 0) {
-    const planned = await plan(steps, moves);
+    const planned = await plan(deployer, moves);
     const loss = `These volumes will be EMPTY until you restore a backup: ${lost.join(", ")}.`;
-    await steps.ask(planned, [loss], "Go on without their data?");
-    await steps.apply(planned);
+    await deployer.approve(planned, [loss], "Go on without their data?");
+    await deployer.apply(planned);
   } else {
-    if (await addAgents(steps, moves)) moves = await find();
-    await carry(steps, moves);
+    if (await addAgents(deployer, moves)) moves = await find();
+    await carry(deployer, moves);
   }
   return moves;
 }
@@ -98,37 +103,37 @@ async function lostFolders(
 }
 
 /** Deploys the new agents that came with the same edit, while all services run. Returns whether there were any. */
-async function addAgents(steps: Steps, moves: readonly Move[]): Promise<boolean> {
-  const { agents, ownLogins } = steps.cluster;
+async function addAgents(deployer: PhasedDeployer, moves: readonly Move[]): Promise<boolean> {
+  const { agents, ownLogins } = deployer.cluster;
   const isLive = (name: string) => agents.some((host) => (ownLogins?.get(host)?.name ?? host) === name);
   const early = moves.filter(({ from, to, lacksMachine }) =>
     from.machine === undefined ? !isLive(to) : lacksMachine,
   );
   if (early.length === 0) return false;
-  const planned = await steps.plan(early.flatMap(({ agent }) => agent));
+  const planned = await deployer.plan(early.flatMap(({ agent }) => agent));
   refuseRemovedMachines(planned.plan);
   const reason = "The new agent must join first. No service will be down for that.";
-  await steps.ask(planned, [reason], "Add the agent?");
-  await steps.apply(planned);
+  await deployer.approve(planned, [reason], "Add the agent?");
+  await deployer.apply(planned);
   return true;
 }
 
 /** Plans the whole stack with the volumes on their new agents. */
 function plan(
-  steps: Steps,
+  deployer: PhasedDeployer,
   moves: readonly Move[],
   snapshots = new Map<Move, string>(),
 ): Promise<PlannedStack> {
   Object.assign(process.env, allowingSources(moves.map((move) => [move.from, snapshots.get(move) ?? ""])));
   const disks = moves.flatMap(({ way, from }) => (way === "snapshot" && from.disk ? from.disk.address : []));
-  return steps.plan([], [...moves.map(({ record }) => record), ...disks]);
+  return deployer.plan([], [...moves.map(({ record }) => record), ...disks]);
 }
 
-async function carry(steps: Steps, moves: readonly Move[]): Promise<void> {
-  const { cluster } = steps;
-  let planned = await plan(steps, moves);
+async function carry(deployer: PhasedDeployer, moves: readonly Move[]): Promise<void> {
+  const { cluster } = deployer;
+  let planned = await plan(deployer, moves);
   refuseRemovedMachines(planned.plan);
-  const after = await steps.clusterAfter(planned);
+  const after = await deployer.clusterAfter(planned);
   const copies = moves
     .filter(({ way }) => way === "copy")
     .map(
@@ -143,19 +148,19 @@ async function carry(steps: Steps, moves: readonly Move[]): Promise<void> {
       ? "No service will be down."
       : `Down until they have started on the new agent: ${services.join(", ")}.`;
   lines.push(`${down} Jobs that use a moving volume are ended, and new runs wait.`);
-  await steps.ask(planned, lines, "Move the data?");
+  await deployer.approve(planned, lines, "Move the data?");
   // A first snapshot, while the services run, makes the second one fast.
-  await takeSnapshots(steps, moves);
-  const states = await askVolumes(cluster, volumes);
-  await holdReboots(cluster, progress);
-  await holdingVolumes(cluster, volumes, { kind: "move", signal: steps.signal }, async () => {
+  await takeSnapshots(deployer, moves);
+  const states = await queryVolumes(cluster, volumes);
+  await suspendReboots(cluster, progress);
+  await withVolumeLocks(cluster, volumes, { kind: "move", signal: deployer.signal }, async () => {
     try {
       await stopUsers(cluster, services, volumes);
       for (const copy of copies) await copy.copy();
-      const snapshots = await takeSnapshots(steps, moves);
-      if (snapshots.size > 0) planned = await plan(steps, moves, snapshots);
+      const snapshots = await takeSnapshots(deployer, moves);
+      if (snapshots.size > 0) planned = await plan(deployer, moves, snapshots);
       for (const copy of copies) await copy.switch();
-      steps.signal.throwIfAborted();
+      deployer.signal.throwIfAborted();
     } catch (error) {
       progress("nothing has moved, so the services start again on their old agent");
       await Promise.all(copies.map((copy) => copy.undo()))
@@ -163,17 +168,20 @@ async function carry(steps: Steps, moves: readonly Move[]): Promise<void> {
         .catch(({ message }: Error) => progress(`that has failed too, so run move-volume again: ${message}`));
       throw error;
     }
-    await steps.apply(planned).catch((error: unknown) => {
-      for (const copy of copies) progress(copy.keepAdvice());
+    await deployer.apply(planned).catch((error: unknown) => {
+      for (const copy of copies) progress(copy.retainAdvice());
       throw error;
     });
   });
   for (const copy of copies) print(copy.deleteAdvice());
-  await noteBackups(await steps.clusterNow(), states);
+  await noteBackups(await deployer.clusterNow(), states);
 }
 
 /** Completed snapshots of the disks that change their zone. */
-async function takeSnapshots({ cluster, signal }: Steps, moves: readonly Move[]): Promise<Map<Move, string>> {
+async function takeSnapshots(
+  { cluster, signal }: PhasedDeployer,
+  moves: readonly Move[],
+): Promise<Map<Move, string>> {
   const snapshots = new Map<Move, string>();
   for (const move of moves) {
     const { from, way, lacksDisk } = move;

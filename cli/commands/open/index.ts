@@ -3,8 +3,8 @@ import { cluster } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { machineName } from "../../../client/cluster/machine-names";
 import { portStates } from "../../../client/cluster/published-ports";
-import { askReplicas } from "../../../client/cluster/replicas";
-import { askRouters, ipv6Addresses, type RouterReport, routeStates } from "../../../client/cluster/routes";
+import { queryReplicas } from "../../../client/cluster/replicas";
+import { queryRouters, ipv6Addresses, type RouterReport, routeStates } from "../../../client/cluster/routes";
 import { isAwsInstance, urlsOf } from "../../../client/cluster/urls";
 import { clusterHelp } from "../../command-line/help";
 import { portNumber } from "../../command-line/parsers";
@@ -12,10 +12,10 @@ import { COMMAND, IS_SHOP_ALIAS, print, progress } from "../../../client/termina
 import { checkUrls } from "../../deploy/url-check";
 import { allowedNetwork, CHECK_VARIABLE, ownAddress } from "../../deploy/url-check/network";
 import { PAGE_TASK, PROMETHEUS_PORT, STANDBY_TASK } from "../../../lib/contracts/monitoring-names";
-import { serviceThrough } from "../../../client/cluster/monitoring/ask-service";
+import { serviceThrough } from "../../../client/cluster/monitoring/service-client";
 import { serviceHost } from "../../../client/cluster/nodes";
 import { forwardPort } from "../../../client/cluster/ssh/forward-port";
-import { firstToAnswer } from "../../../client/cluster/ssh/run";
+import { firstReachable } from "../../../client/cluster/ssh/run";
 import { proxySites } from "../../../lib/contracts/proxy-sites";
 
 export const command: Command = new Command("open")
@@ -45,8 +45,8 @@ export const command: Command = new Command("open")
  * @throws Error if there are neither
  */
 async function openRoutes(cluster: DeployedCluster, check = false): Promise<void> {
-  const replicas = await askReplicas(cluster);
-  const reports = await askRouters(cluster, replicas);
+  const replicas = await queryReplicas(cluster);
+  const reports = await queryRouters(cluster, replicas);
   const routes = routeStates(reports);
   const { urls, note } = urlsOf(
     [
@@ -131,14 +131,14 @@ function namesQuery(cluster: DeployedCluster): string {
 
 /** @throws Error with the fix, if no Prometheus answers */
 async function servingTask(cluster: DeployedCluster): Promise<string> {
-  const agent = firstToAnswer(cluster, cluster.agents);
-  const answers = (task: string) =>
+  const agent = firstReachable(cluster, cluster.agents);
+  const responds = (task: string) =>
     serviceThrough(cluster, agent, task, PROMETHEUS_PORT)({ path: "/-/healthy" }).length > 0;
-  const task = [PAGE_TASK, STANDBY_TASK].find(answers);
+  const task = [PAGE_TASK, STANDBY_TASK].find(responds);
   if (task === STANDBY_TASK)
     progress(`${PAGE_TASK} does not answer; ${task} has the page too, with less history`);
   if (task !== undefined) return task;
-  if ((await askReplicas(cluster)).some(({ service }) => service === PAGE_TASK)) {
+  if ((await queryReplicas(cluster)).some(({ service }) => service === PAGE_TASK)) {
     throw new Error(
       `monitoring does not run; to see why, run: npx ${COMMAND} status; to start it: npx ${COMMAND} start monitoring`,
     );

@@ -2,7 +2,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
-import { askHostKinds, type HostAnswer } from "../../../client/cluster/machines/host-kinds";
+import { queryHostKinds, type HostKindResult } from "../../../client/cluster/machines/host-kinds";
 import { recordsFolder } from "../../../client/cluster/ssh/records";
 import type { DeployedVolume } from "../../../client/cluster/volumes/deployed-volumes";
 import { asRoot } from "../../../client/cluster/as-root";
@@ -90,10 +90,10 @@ async function onHosts(
 }
 
 /** Asks a host at its old address. If its successor has taken over its record of host keys, any key will do: nothing secret is sent. */
-export async function askOldHost(
+export async function queryOldHost(
   cluster: DeployedCluster,
   { address: host, port, user, id }: RecordedHost,
-): Promise<HostAnswer> {
+): Promise<HostKindResult> {
   const scratch = `.old-${process.pid}`;
   const record = [...cluster.instanceIds.values()].includes(id) ? scratch : id;
   const old = {
@@ -101,7 +101,7 @@ export async function askOldHost(
     instanceIds: new Map([[host, record]]),
     ownLogins: new Map([[host, { host, port, user }]]),
   };
-  const [answer] = await askHostKinds(old, [host]);
+  const [response] = await queryHostKinds(old, [host]);
   fs.rmSync(path.join(recordsFolder(), scratch), { force: true });
-  return answer as HostAnswer;
+  return response as HostKindResult;
 }

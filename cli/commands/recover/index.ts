@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { collect, fingerprint, parser, repeated } from "../../command-line/parsers";
-import { applying, stepCommand } from "../../command-line/deploy-options";
+import { applying, phasedCommand } from "../../command-line/deploy-options";
 
 const HELP = `
 Run it in the project's folder after a host of your own is lost. If the new
@@ -28,7 +28,7 @@ const backup = parser("a volume and the id of a backup, like blog-data=4f2a9c1e"
   /^[^=]+=[0-9a-f]+$/.test(text) ? (text.split("=") as [string, string]) : undefined,
 );
 
-export const command: Command = stepCommand("recover")
+export const command: Command = phasedCommand("recover")
   .description("Set up new or reinstalled hosts, restore their volumes, and then deploy the services.")
   .option(
     "--from <repository>",

@@ -1,7 +1,7 @@
 /** Decides which hosts and volumes are lost, from the program, the state and the hosts' responses. */
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { type ClusterMachines, machineName } from "../../../client/cluster/machine-names";
-import type { HostAnswer } from "../../../client/cluster/machines/host-kinds";
+import type { HostKindResult } from "../../../client/cluster/machines/host-kinds";
 import { machineLogin } from "../../../client/cluster/ssh/login";
 import type { DeployedVolume } from "../../../client/cluster/volumes/deployed-volumes";
 import { type Change, inputOf } from "../../deploy/summary/changes";
@@ -41,8 +41,8 @@ export interface Losses {
 }
 
 /** @throws Error unless each host of the program is blank or a node of the cluster */
-export function requireUsable(cluster: ClusterMachines, answers: readonly HostAnswer[]): void {
-  const problems = answers.flatMap(({ host, kind, detail }) => {
+export function requireUsable(cluster: ClusterMachines, responses: readonly HostKindResult[]): void {
+  const problems = responses.flatMap(({ host, kind, detail }) => {
     const machine = `${machineName(cluster, host)} (${host})`;
     if (kind === "foreign")
       return `${machine} belongs to the cluster ${detail}; put another server's address into your program`;
@@ -64,20 +64,20 @@ export function requireUsable(cluster: ClusterMachines, answers: readonly HostAn
 export function lossesOf(
   cluster: DeployedCluster,
   state: readonly Change[],
-  answers: readonly HostAnswer[],
+  responses: readonly HostKindResult[],
   contents: ReadonlyMap<string, Content>,
 ): Losses {
   const nameOf = (host: string) => cluster.ownLogins?.get(host)?.name ?? host;
-  const blank = answers.filter(({ kind }) => kind === "blank").map(({ host }) => host);
+  const blank = responses.filter(({ kind }) => kind === "blank").map(({ host }) => host);
   if (cluster.scope !== undefined) return lossesOfGuest(cluster, state, blank, contents);
-  const living = answers.filter(({ kind }) => kind === "node").map(({ host }) => nameOf(host));
+  const living = responses.filter(({ kind }) => kind === "node").map(({ host }) => nameOf(host));
   const recorded = state.filter(isHostRemoval).map(recordedHost);
   const gone = recorded.filter(({ name }) => !living.includes(name));
-  const logins = answers.map(({ host }) => machineLogin(cluster, host));
+  const logins = responses.map(({ host }) => machineLogin(cluster, host));
   const left = gone.filter(
     (old) => !logins.some(({ address, port }) => address === old.address && port === old.port),
   );
-  const hasTasks = answers.some(({ hasLauncher }) => hasLauncher);
+  const hasTasks = responses.some(({ hasLauncher }) => hasLauncher);
   const [lost, adopted]: [DeployedVolume[], DeployedVolume[]] = [[], []];
   for (const volume of cluster.volumes ?? []) {
     const record = state.find(({ address }) => address === referenceOf(volume.id));
@@ -101,7 +101,7 @@ export function lossesOf(
   }
   if (blank.length + lost.length + adopted.length === 0) return { blank, gone: [], left: [], lost, adopted };
   refuseUnknown(living.filter((name) => !recorded.some((one) => one.name === name)));
-  requireMajority(answers.filter(({ host }) => cluster.masters.includes(host)));
+  requireMajority(responses.filter(({ host }) => cluster.masters.includes(host)));
   return { blank, gone, left, lost, adopted };
 }
 
@@ -142,7 +142,7 @@ function refuseUnknown(names: readonly string[]): void {
 }
 
 /** New masters can join only a majority, or found a cluster together. A master without a launcher is from an interrupted recovery. */
-function requireMajority(masters: readonly HostAnswer[]): void {
+function requireMajority(masters: readonly HostKindResult[]): void {
   const living = masters.filter(({ kind }) => kind === "node");
   if (2 * living.length > masters.length || !living.some(({ hasLauncher }) => hasLauncher)) return;
   throw new Error(
@@ -155,7 +155,7 @@ function requireMajority(masters: readonly HostAnswer[]): void {
  *
  * @throws Error if it may still serve newer data than any backup has, unless the user has named it
  */
-export function farewell({ host, kind, detail }: HostAnswer, abandoned: readonly string[] = []): string {
+export function farewell({ host, kind, detail }: HostKindResult, abandoned: readonly string[] = []): string {
   const refusesLogin = kind === "unreachable" && detail.includes("Permission denied");
   if (kind === "node" || refusesLogin) {
     const state = refusesLogin

@@ -2,8 +2,8 @@
 import type { Command } from "commander";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { allHosts, machineName, withMasters } from "../../../client/cluster/machine-names";
-import { askHostKinds } from "../../../client/cluster/machines/host-kinds";
-import { askPins, withPinWords } from "../../../client/cluster/pins";
+import { queryHostKinds } from "../../../client/cluster/machines/host-kinds";
+import { queryPins, withPinTokens } from "../../../client/cluster/pins";
 import { applyPlan, confirm, showPlan } from "../../deploy/apply";
 import { deployStacks } from "../../deploy/deploy";
 import { commandLine } from "../../deploy/failure";
@@ -19,7 +19,7 @@ import type { StackRunner } from "../../../client/terraform/stack-runner";
 import { acceptChangedKeys } from "../accept-host-key/accept-host-key";
 import { chooseHostCluster, declaredCluster, readTemplates, refuseUnsetVariables } from "./declared";
 import { environmentAdvice } from "./environments";
-import { askOldHost, blockVolumes, endRecovery, noteRestored, surveyVolumes } from "./hosts";
+import { queryOldHost, blockVolumes, endRecovery, noteRestored, surveyVolumes } from "./hosts";
 import { restoredPins } from "./images";
 import { farewell, type Losses, lossesOf, requireUsable } from "./losses";
 import { checkVolumeNames, type RecoverOptions, repeatedFlags } from "./options";
@@ -66,38 +66,38 @@ class Recovery {
 
   public async run(): Promise<void> {
     const { session, cluster, runners, options } = this;
-    const answers = await askHostKinds(cluster, allHosts(cluster));
-    requireUsable(cluster, answers);
+    const responses = await queryHostKinds(cluster, allHosts(cluster));
+    requireUsable(cluster, responses);
     for (const runner of runners)
       this.states.set(runner, existingResources({ prior_state: await runner.state<Plan["prior_state"]>() }));
     const { contents, hasBegun } = await surveyVolumes(cluster);
     const [own = [], ...others] = runners.map((runner) =>
       this.stateOf(runner).filter((one) => one.cluster === cluster.name),
     );
-    const losses = lossesOf(cluster, [...own, ...others.flat()], answers, contents);
+    const losses = lossesOf(cluster, [...own, ...others.flat()], responses, contents);
     const { blank, lost, adopted } = losses;
     for (const name of [...(options.backup?.keys() ?? []), ...(options.startEmpty ?? [])])
       if (!lost.some((one) => one.name === name)) warn(`${name} is not lost, so it stays as it is`);
-    const launchers = answers.flatMap(({ host, hasLauncher }) => (hasLauncher ? host : []));
-    const kept = (cluster.volumes ?? []).filter((one) => !lost.includes(one) && !blank.includes(one.host));
-    if (hasBegun) await startRestored(cluster, kept, launchers);
+    const launchers = responses.flatMap(({ host, hasLauncher }) => (hasLauncher ? host : []));
+    const intact = (cluster.volumes ?? []).filter((one) => !lost.includes(one) && !blank.includes(one.host));
+    if (hasBegun) await startRestored(cluster, intact, launchers);
     if (blank.length + lost.length + adopted.length > 0) {
       const masters = cluster.masters.filter((host) => launchers.includes(host));
       await refuseOlderCommits(session.project, withMasters(cluster, masters));
       if (!options.allowUnset)
         for (const [{ template }, state] of this.states) refuseUnsetVariables(template, state);
-      const living = answers.flatMap(({ host, kind }) => (kind === "node" ? host : []));
+      const living = responses.flatMap(({ host, kind }) => (kind === "node" ? host : []));
       const marks = new Map<StackRunner, string[]>();
       for (const runner of runners)
         marks.set(runner, await loadOldRecovery().oldFormatMarks(runner, cluster.name ?? "", living));
-      const sources = await this.ask(
+      const sources = await this.approve(
         losses,
         await loadOldRecovery().checkOldRecovery(runners, cluster.name ?? ""),
       );
       // first, because a deploy would create empty volumes once the state lacks them
       await blockVolumes(cluster, losses);
       await this.forget(losses, marks);
-      if (blank.length === answers.length) await forgetLostSecret(runners[0], own, session.stop.signal);
+      if (blank.length === responses.length) await forgetLostSecret(runners[0], own, session.stop.signal);
       if (lost.length > 0) await this.restore(sources, launchers);
     } else if (hasBegun) {
       print("An earlier recovery has restored all volumes, but has not deployed everything.");
@@ -118,13 +118,13 @@ class Recovery {
   /** Deploys the services, with the digests that the restored backups name. */
   private async finish(): Promise<void> {
     const { session, cluster, runners, options } = this;
-    const known = (await askPins(cluster)).flatMap(({ name, digest }) => (digest ? name : []));
+    const known = (await queryPins(cluster)).flatMap(({ name, digest }) => (digest ? name : []));
     const pins = restoredPins(await noteRestored(cluster, []), known);
     if (pins.size > 0)
       progress(
         `the backups name the images of ${[...pins.keys()].join(", ")}. If a registry has deleted one, run deploy --pull, and recover again`,
       );
-    await withPinWords(pins, () =>
+    await withPinTokens(pins, () =>
       deployStacks(session, runners, { ...options, needsQuestion: exceedsRecovery }),
     );
     await endRecovery(cluster);
@@ -133,14 +133,14 @@ class Recovery {
   }
 
   /** Shows what will happen, and throws unless the user agrees. */
-  private async ask({ blank, left, lost, adopted }: Losses, earlier: OldRecovery): Promise<Source[]> {
+  private async approve({ blank, left, lost, adopted }: Losses, earlier: OldRecovery): Promise<Source[]> {
     const { cluster, options } = this;
     const lines = blank.map(
       (host) =>
         `Host      ${host} is new or reinstalled, and will be set up as ${machineName(cluster, host)}`,
     );
     for (const old of left)
-      lines.push(`Old host  ${old.address} ${farewell(await askOldHost(cluster, old), options.abandon)}`);
+      lines.push(`Old host  ${old.address} ${farewell(await queryOldHost(cluster, old), options.abandon)}`);
     if (cluster.scope === undefined && this.stateOf(this.runners[0]).length === 0)
       lines.push(
         "Old host  unknown without a state. If one still runs, it has newer data than your backups, and must be shut down",
@@ -194,9 +194,9 @@ class Recovery {
       if (targets.length === 0) continue;
       progress(`${name}: setting up the hosts, without the services`);
       const planned = await runner.plan(false, signal, targets);
-      const asks = exceedsRecovery(planned);
-      if (asks || options.verbose) await showPlan(planned, options);
-      if (asks) await confirm(`Deploy this part of ${name}?`, options, signal);
+      const needsApproval = exceedsRecovery(planned);
+      if (needsApproval || options.verbose) await showPlan(planned, options);
+      if (needsApproval) await confirm(`Deploy this part of ${name}?`, options, signal);
       if (planned.plan !== undefined) await applyPlan(session, runner, planned, options);
     }
     const found: Source[] = [];

@@ -16,7 +16,7 @@ import {
   type Texts,
 } from "../../deploy/summary/changes";
 import { type Task, tasksOf } from "../../deploy/summary/tasks";
-import { referenceOf, stepsIn, type Template } from "../../../client/stacks/template";
+import { referenceOf, localProvisionersIn, type Template } from "../../../client/stacks/template";
 import type { StateResource } from "../../../client/terraform/plan";
 import type { PlannedStack, StackRunner } from "../../../client/terraform/stack-runner";
 import { progress } from "../../../client/terminal/print";
@@ -87,8 +87,10 @@ function entriesOf({ output = {} }: Template, cluster: DeployedCluster, hosts: r
 
 function logsInTo(resource: Change, entries: readonly string[]): boolean {
   // Each host that joins compares its passwords with those of all masters.
-  const steps = stepsIn(resource.block).filter(({ input }) => !("passwords" in input || "isNew" in input));
-  return steps.flatMap(machinesIn).some(({ host, record }) => entries.includes(`${host}/${record}`));
+  const provisioners = localProvisionersIn(resource.block).filter(
+    ({ input }) => !("passwords" in input || "isNew" in input),
+  );
+  return provisioners.flatMap(machinesIn).some(({ host, record }) => entries.includes(`${host}/${record}`));
 }
 
 /** Whether the destroy of a resource would log in only to hosts that are gone, or move the tasks of one. */

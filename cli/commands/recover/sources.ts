@@ -18,8 +18,8 @@ import {
   startEmpty,
   switchData,
 } from "../../../client/cluster/volumes/volume-data";
-import { holdingVolumes } from "../../../client/cluster/volumes/volume-lock";
-import { askVolumes, noteBackup } from "../../../client/cluster/volumes/volume-states";
+import { withVolumeLocks } from "../../../client/cluster/volumes/volume-lock";
+import { queryVolumes, noteBackup } from "../../../client/cluster/volumes/volume-states";
 import { startUsers, usersOf, whileStopped } from "../../../client/cluster/volumes/volume-users";
 import { print, progress } from "../../../client/terminal/print";
 import { surveyVolumes } from "./hosts";
@@ -131,7 +131,7 @@ export function restoreVolumes(
 ): Promise<void> {
   const backupOf = ({ name }: DeployedVolume) => sources.find(({ volume }) => volume.name === name)?.backup;
   const lost = sources.map(({ volume }) => volume);
-  return holdingVolumes(cluster, lost, { kind: "recovery", signal }, async (volumes) => {
+  return withVolumeLocks(cluster, lost, { kind: "recovery", signal }, async (volumes) => {
     for (const volume of volumes) {
       signal.throwIfAborted();
       const backup = backupOf(volume);
@@ -146,7 +146,7 @@ export function restoreVolumes(
     const used = volumes.find(({ name }) => contents.get(name) !== "blocked");
     if (used !== undefined)
       throw new Error(`another command has changed the volume ${used.name} meanwhile; recover again`);
-    const release = async (): Promise<void> => {
+    const unblock = async (): Promise<void> => {
       for (const volume of volumes) {
         await (backupOf(volume)
           ? switchData(cluster, volume, { kind: "recovery" })
@@ -157,10 +157,10 @@ export function restoreVolumes(
     const living = withMasters(cluster, launchers);
     const services = launchers.length > 0 ? await usersOf(living, volumes) : [];
     signal.throwIfAborted();
-    await (services.length > 0 ? whileStopped(living, services, volumes, release) : release());
+    await (services.length > 0 ? whileStopped(living, services, volumes, unblock) : unblock());
     for (const volume of volumes) await finishOperation(cluster, volume);
     // A new host has no record of the last backup.
-    for (const volume of await askVolumes(cluster, lost)) {
+    for (const volume of await queryVolumes(cluster, lost)) {
       const time = backupOf(volume)?.time;
       if (time === undefined || volume.seen.backup !== "none") continue;
       await noteBackup(cluster, volume, "ok", Math.floor(Math.min(Date.parse(time), Date.now()) / 1000));
@@ -184,8 +184,8 @@ export async function startRestored(
     if (hasUnfinishedRecovery(await listingOf(cluster, volume))) marked.push(volume);
   if (marked.length === 0) return;
   const living = withMasters(cluster, launchers);
-  await holdingVolumes(cluster, marked, { kind: "recovery" }, async (held) => {
-    await startUsers(living, await usersOf(living, held), held);
-    for (const volume of held) await finishOperation(cluster, volume);
+  await withVolumeLocks(cluster, marked, { kind: "recovery" }, async (locked) => {
+    await startUsers(living, await usersOf(living, locked), locked);
+    for (const volume of locked) await finishOperation(cluster, volume);
   });
 }

@@ -81,7 +81,7 @@ export const command: Command = new Command("releases")
   .option("--json", "print JSON, for programs")
   .addHelpText("after", HELP)
   .action(async (typed: string[], options: ReleasesOptions) => {
-    const history = await askHistory(await cluster());
+    const history = await fetchHistory(await cluster());
     const names = typed.length === 0 ? undefined : namesIn(history, typed);
     if (options.at === undefined) printReleases(history, names, options);
     else printVersions(history, names, options.at, options);
@@ -89,15 +89,15 @@ export const command: Command = new Command("releases")
 checkPeriod(command);
 
 /** @throws Error if no master answers */
-async function askHistory(deployed: DeployedCluster): Promise<History> {
-  const answers = await mastersOf(deployed).each("releases", {});
-  const failures = answers.flatMap(({ host, error }) =>
+async function fetchHistory(deployed: DeployedCluster): Promise<History> {
+  const responses = await mastersOf(deployed).each("releases", {});
+  const failures = responses.flatMap(({ host, error }) =>
     error ? `${machineName(deployed, host)}: ${error.message}` : [],
   );
-  if (failures.length === answers.length)
+  if (failures.length === responses.length)
     throw new Error(`no master could be queried: ${failures.join("; ")}`);
   failures.forEach((failure) => warn(failure));
-  return historyInScope(deployed, mergedHistory(answers.flatMap(({ result }) => result ?? [])));
+  return historyInScope(deployed, mergedHistory(responses.flatMap(({ result }) => result ?? [])));
 }
 
 /** The history also has services that were removed. @throws Error if a name is unknown */

@@ -22,7 +22,7 @@ export interface OutdatedHost {
 type Settings = Readonly<Record<string, string | undefined>>;
 
 /** Prints the settings of a node, and one more if a renewal has not ended. */
-const ASK = `cat ${NODE_ENV_PATH} && if [ -e /var/lib/cdktf-mesos/host/renewal ]; then echo 'UNFINISHED="true"'; fi`;
+const SETTINGS_QUERY = `cat ${NODE_ENV_PATH} && if [ -e /var/lib/cdktf-mesos/host/renewal ]; then echo 'UNFINISHED="true"'; fi`;
 
 /** Settings that its files, the links of running tasks, or all other hosts, rely on. */
 const FIXED = ["NODE_ROLE", "WEAVE_MTU", "WEAVE_ENCRYPTED"];
@@ -35,8 +35,8 @@ const FIXED = ["NODE_ROLE", "WEAVE_MTU", "WEAVE_ENCRYPTED"];
 export async function outdatedHosts(template: Template, cluster: DeployedCluster): Promise<OutdatedHost[]> {
   const setups = hostSetups(template);
   if (setups.length === 0) return [];
-  const answers = await onEach(cluster, agentsFirst(cluster), ASK);
-  return answers.flatMap(({ host, status, stdout, stderr }) => {
+  const responses = await onEach(cluster, agentsFirst(cluster), SETTINGS_QUERY);
+  return responses.flatMap(({ host, status, stdout, stderr }) => {
     if (status !== 0)
       throw new Error(`the settings of ${machineName(cluster, host)} cannot be read: ${stderr}`);
     const live = settingsIn(stdout);

@@ -6,12 +6,12 @@ import { skipSynthOption, withEditsOption } from "../../command-line/deploy-opti
 import { passSavedRecords } from "../../deploy/machines/hand-over";
 import { MachineStack } from "../../deploy/machines/machine-stack";
 import type { EditOptions } from "../../deploy/machines/other-edits";
-import { holdReboots } from "../../../client/cluster/machines/night-reboots";
+import { suspendReboots } from "../../../client/cluster/machines/night-reboots";
 import { isMaster, nextMachines, type OutdatedMachine } from "../../../client/cluster/machines/outdated";
 import { refuseOlderCommits } from "../../deploy/planned-commits";
 import { mastersRunTasks, replaceMachines } from "../../deploy/machines/replace-machines";
 import { refreshAdvice } from "../../../client/cluster/machines/scaling-groups";
-import { askReplicas, isHealthy, replicaName, type ReplicaStatus } from "../../../client/cluster/replicas";
+import { queryReplicas, isHealthy, replicaName, type ReplicaStatus } from "../../../client/cluster/replicas";
 import type { SynthOptions } from "../../../client/stacks/current-stacks";
 import { StackRunner } from "../../../client/terraform/stack-runner";
 import { finishCarrying } from "../../../client/cluster/volumes/carry-folders";
@@ -83,7 +83,7 @@ export const command: Command = new Command("renew")
 async function renew(project: DeployedProject, options: RenewOptions): Promise<void> {
   const deployed = await project.cluster();
   if (options.dryRun !== true) {
-    await holdReboots(deployed, print);
+    await suspendReboots(deployed, print);
     await finishCarrying(deployed);
     await passSavedRecords(deployed);
   }
@@ -109,14 +109,14 @@ async function renew(project: DeployedProject, options: RenewOptions): Promise<v
       await awaitBalancer(project.folder, print);
     await untilHealthy(project);
   };
-  await inTurn(todo, options.between, replace, nextMachines);
-  await inTurn(hosts, options.between, async ([host], outlook) => {
+  await inBatches(todo, options.between, replace, nextMachines);
+  await inBatches(hosts, options.between, async ([host], outlook) => {
     print(`changing ${host.name} in place; ${outlook}`);
     await renewHost(StackRunner.open(project.folder, project.stack), host);
     await untilHealthy(project);
   });
   // ask again, because replaced machines need no reboot
-  await inTurn(
+  await inBatches(
     await waitingMachines(await project.cluster()),
     options.between,
     async ([machine], outlook) => {
@@ -135,20 +135,20 @@ async function renew(project: DeployedProject, options: RenewOptions): Promise<v
 
 /** Lists the machines to replace. The only master of a cluster is kept, unless that is accepted. */
 function toReplace({ outdated, onlyMasters }: MachineStack, accept: boolean): OutdatedMachine[] {
-  const isKept = ({ address }: OutdatedMachine) => !accept && onlyMasters.includes(address);
+  const isSpared = ({ address }: OutdatedMachine) => !accept && onlyMasters.includes(address);
   for (const machine of outdated) {
     print(
-      isKept(machine)
+      isSpared(machine)
         ? `${machine.name} is out of date too, but stays: without the only master all services stop, and databases ` +
             "without volumes lose their data. To replace it, add --accept"
         : `${machine.name}: ${machine.differences.join("; ")}`,
     );
   }
-  return outdated.filter((machine) => !isKept(machine));
+  return outdated.filter((machine) => !isSpared(machine));
 }
 
 /** Does some work on one batch of machines after another. @throws Error if the time window has closed */
-async function inTurn<Machine extends { readonly name: string }>(
+async function inBatches<Machine extends { readonly name: string }>(
   machines: readonly Machine[],
   between: TimeWindow | undefined,
   work: (next: readonly [Machine, ...Machine[]], outlook: string) => Promise<unknown>,
@@ -175,12 +175,14 @@ async function inTurn<Machine extends { readonly name: string }>(
  */
 async function untilHealthy({ cluster }: DeployedProject): Promise<readonly ReplicaStatus[]> {
   const deployed = await cluster();
-  await holdReboots(deployed, print);
+  await suspendReboots(deployed, print);
   const deadline = Date.now() + HEALTHY_SEC * 1000;
   for (;;) {
     // While masters change, it is normal that none answers.
     let unhealthy: string[] | undefined;
-    const replicas = await askReplicas(deployed).catch(({ message }: Error) => ((unhealthy = [message]), []));
+    const replicas = await queryReplicas(deployed).catch(
+      ({ message }: Error) => ((unhealthy = [message]), []),
+    );
     unhealthy ??= replicas.filter((replica) => !isHealthy(replica)).map(replicaName);
     if (unhealthy.length === 0) {
       silenceRenewal(deployed, replicas, MACHINE_SEC);

@@ -34,12 +34,12 @@ const REBOOT =
  * @throws Error if a machine cannot be reached
  */
 export async function waitingMachines(cluster: DeployedCluster): Promise<WaitingMachine[]> {
-  const answers = await onEach(cluster, agentsFirst(cluster), "test ! -e /run/reboot-required");
+  const responses = await onEach(cluster, agentsFirst(cluster), "test ! -e /run/reboot-required");
   // test exits with 0 or 1
-  const silent = answers.find(({ status }) => status > 1);
+  const silent = responses.find(({ status }) => status > 1);
   if (silent !== undefined)
     throw new Error(`${machineName(cluster, silent.host)} cannot be reached: ${silent.stderr}`);
-  return answers
+  return responses
     .filter(({ status }) => status !== 0)
     .map(({ host }) => ({ host, name: machineName(cluster, host) }));
 }

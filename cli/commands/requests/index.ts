@@ -21,7 +21,7 @@ import {
 import { clusterHelp } from "../../command-line/help";
 import { numberParser, parser, pastTime } from "../../command-line/parsers";
 import { checkPeriod } from "../../command-line/period";
-import { askAgents } from "./ask-agents";
+import { queryAgents } from "./query-agents";
 import { type Releases, requestJson, requestLine, totalsLines, totalsOf } from "./report";
 
 /** Times are in seconds since 1970. */
@@ -100,7 +100,7 @@ export const command: Command = new Command("requests")
     if (options.path?.includes("*"))
       warn(`searching for ${options.path}, where * is no wildcard, but a part that the log hides`);
     const deployed = await cluster();
-    const history = await askHistory(deployed);
+    const history = await fetchHistory(deployed);
     const releases = new Map(history.releases.map((release) => [release.id, release]));
     const query = {
       ...conditionsOf(options),
@@ -118,9 +118,9 @@ function conditionsOf({ since, until, status, path, client, slower, id }: Reques
 }
 
 /** It is empty if no master answers. The log is needed most when the cluster has trouble. */
-async function askHistory(deployed: DeployedCluster): Promise<History> {
-  const answers = await mastersOf(deployed).each("releases", {});
-  return historyInScope(deployed, mergedHistory(answers.flatMap(({ result }) => result ?? [])));
+async function fetchHistory(deployed: DeployedCluster): Promise<History> {
+  const responses = await mastersOf(deployed).each("releases", {});
+  return historyInScope(deployed, mergedHistory(responses.flatMap(({ result }) => result ?? [])));
 }
 
 /** The history also has services that were removed. Without a master, only full names work. */
@@ -141,11 +141,11 @@ async function namesOf(
 
 function summarize(deployed: DeployedCluster, query: Query, options: RequestsOptions, releases: Releases) {
   const { top, tail = TAIL.rows, json } = options;
-  const show = (answers: readonly Found[]): void => {
-    const totals = totalsOf(answers, top, tail);
+  const show = (responses: readonly Found[]): void => {
+    const totals = totalsOf(responses, top, tail);
     print(json ? JSON.stringify(totals) : totalsLines(totals, top, releases).join("\n"));
   };
-  return askAgents(deployed, { ...query, top }, show, () => undefined);
+  return queryAgents(deployed, { ...query, top }, show, () => undefined);
 }
 
 function list(deployed: DeployedCluster, query: Query, options: RequestsOptions, releases: Releases) {
@@ -154,8 +154,8 @@ function list(deployed: DeployedCluster, query: Query, options: RequestsOptions,
     if (requests.length > 0)
       print(requests.map((one) => (json ? requestJson(one) : requestLine(one, releases))).join("\n"));
   };
-  const showFirst = (answers: readonly Found[]): void => {
-    const all = requestsIn(answers);
+  const showFirst = (responses: readonly Found[]): void => {
+    const all = requestsIn(responses);
     if (all.length > tail && options.tail === undefined && !follow)
       warn(`these are the last ${tail}; for more, add --tail, or --summary to count all`);
     if (all.length === 0 && !follow) warn("no requests");
@@ -164,12 +164,12 @@ function list(deployed: DeployedCluster, query: Query, options: RequestsOptions,
   // Ctrl-C is the normal way to end it.
   if (follow) for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exit(0));
   // One more shows whether any are left out.
-  return askAgents(deployed, { ...query, tail: tail + 1, follows: follow }, showFirst, (one) =>
+  return queryAgents(deployed, { ...query, tail: tail + 1, follows: follow }, showFirst, (one) =>
     show(requestsIn([one])),
   );
 }
 
-function requestsIn(answers: readonly Found[]): LoggedRequest[] {
-  const all = answers.flatMap(({ lines = [] }) => lines).flatMap((line) => parseLine(line) ?? []);
+function requestsIn(responses: readonly Found[]): LoggedRequest[] {
+  const all = responses.flatMap(({ lines = [] }) => lines).flatMap((line) => parseLine(line) ?? []);
   return all.sort((one, other) => Number(one.time > other.time) - Number(one.time < other.time));
 }

@@ -61,8 +61,8 @@ export function requestJson(request: LoggedRequest): string {
 }
 
 /** @param rows the number of the most frequent values. Minutes are then in the order of time */
-export function totalsOf(answers: readonly Found[], top: Grouping | undefined, rows: number): Totals {
-  const summaries = answers.flatMap(({ summary }) => summary ?? []);
+export function totalsOf(responses: readonly Found[], top: Grouping | undefined, rows: number): Totals {
+  const summaries = responses.flatMap(({ summary }) => summary ?? []);
   const sum = (one: Counts, other: Counts = [0, 0]): Counts => [one[0] + other[0], one[1] + other[1]];
   const [requests, errors] = summaries.reduce((all, { counts }) => sum(all, counts), [0, 0] as Counts);
   const groups = new Map<string, Counts>();

@@ -2,9 +2,9 @@
 import type { DeployedProject } from "../../../client/cluster/deployed-cluster";
 import { allowingLoss, volumeNamed } from "../../../client/cluster/volumes/deployed-volumes";
 import { makeSnapshot } from "../../../client/cluster/volumes/snapshots";
-import { holdingVolume } from "../../../client/cluster/volumes/volume-lock";
+import { withVolumeLock } from "../../../client/cluster/volumes/volume-lock";
 import { withLateStop } from "../../../client/cluster/volumes/volume-users";
-import { applyKeepingMachines } from "../../deploy/machines/machine-stack";
+import { applyPreservingMachines } from "../../deploy/machines/machine-stack";
 import { refuseSnapshotBeforeMigration } from "../../migration";
 import { COMMAND, progress } from "../../../client/terminal/print";
 import { StackRunner } from "../../../client/terraform/stack-runner";
@@ -27,11 +27,15 @@ export async function restoreDisk(
     );
   }
   const stack = StackRunner.open(project.folder, volume.stack ?? project.stack);
-  await holdingVolume(cluster, volume, { kind: "restore" }, (held) =>
-    withLateStop(cluster, services, [held], async (stop) => {
+  await withVolumeLock(cluster, volume, { kind: "restore" }, (locked) =>
+    withLateStop(cluster, services, [locked], async (stop) => {
       const runner = stack.withEnvironment(allowingLoss([volume], snapshot));
       const before = () => (disk.kept ? shortenFinalSnapshot(volume, disk).then(stop) : stop());
-      await applyKeepingMachines(runner, { replaced: [disk.address] }, { before, keepsServices: !skipSynth });
+      await applyPreservingMachines(
+        runner,
+        { replaced: [disk.address] },
+        { before, preservesServices: !skipSynth },
+      );
     }),
   );
   await snapshotRestoredDisk(project, name);

@@ -25,11 +25,11 @@ import {
 import { repositoryFor } from "../../../client/cluster/volumes/restic";
 import {
   finishOperation,
-  type HeldVolume,
+  type LockedVolume,
   listingOf,
   switchData,
 } from "../../../client/cluster/volumes/volume-data";
-import { holdingVolume } from "../../../client/cluster/volumes/volume-lock";
+import { withVolumeLock } from "../../../client/cluster/volumes/volume-lock";
 import { whileStopped } from "../../../client/cluster/volumes/volume-users";
 import { confirm } from "../../deploy/apply";
 import { COMMAND, print, progress, warn } from "../../../client/terminal/print";
@@ -105,8 +105,8 @@ async function backupLines(
   const where = repositories.map(({ title }) => title).join(" and ");
   if (table.length === 0) return [`${volume.name} has no backups in ${where}`];
   const advice = choice?.doubt ? `restore needs an id: ${choice.doubt}` : "* is restored if you name no id";
-  const verdict = choice === undefined ? "none of these can be restored" : advice;
-  return [`backups of ${volume.name} in ${where}:`, ...table, verdict];
+  const conclusion = choice === undefined ? "none of these can be restored" : advice;
+  return [`backups of ${volume.name} in ${where}:`, ...table, conclusion];
 }
 
 function noRepository({ name, disk }: DeployedVolume): string {
@@ -128,19 +128,19 @@ export async function restoreFiles(
     progress(`${backup.repository.title} has the backup ${describeBackup(backup)}`);
     await confirmChange(target, "this backup", options);
   }
-  await holdingVolume(cluster, volume, { kind: "restore" }, async (held) => {
+  await withVolumeLock(cluster, volume, { kind: "restore" }, async (locked) => {
     progress(`unpacking the backup ${isNamed ? describeBackup(backup) : backup.short_id}`);
-    await putInPlace(target, held, backup).catch((error: unknown) =>
+    await putInPlace(target, locked, backup).catch((error: unknown) =>
       rethrowWithCommand(error, volume, options),
     );
     // If a service is unhealthy, the user may try another backup, and still undo both.
-    if (await reportWhenHealthy(target, `${volume.name} is restored`)) await finishOperation(cluster, held);
+    if (await reportWhenHealthy(target, `${volume.name} is restored`)) await finishOperation(cluster, locked);
   });
 }
 
 async function putInPlace(
   { cluster, services }: Target,
-  volume: HeldVolume,
+  volume: LockedVolume,
   backup: FoundBackup,
 ): Promise<void> {
   const undo = commandAdvice("restore", volume.name, "--undo");
@@ -211,31 +211,31 @@ export async function undoRestore(
       );
     await confirmChange(target, "that data", options);
   }
-  await holdingVolume(cluster, volume, { kind: "restore" }, async (held) => {
+  await withVolumeLock(cluster, volume, { kind: "restore" }, async (locked) => {
     if (undoTarget(volume, await listingOf(cluster, volume), folder)?.name !== old?.name)
       throw new Error(`another command has changed ${volume.name} meanwhile; run this command again`);
     await whileStopped(
       cluster,
       services,
-      [held],
-      async () => old && switchData(cluster, held, { to: old.name, kind: "undo" }),
+      [locked],
+      async () => old && switchData(cluster, locked, { to: old.name, kind: "undo" }),
     );
     await recordChange(cluster, { action: "restore", names: services, detail: `${volume.name} --undo` });
     await reportWhenHealthy(target, `the restore of ${volume.name} is undone`);
-    await finishOperation(cluster, held);
+    await finishOperation(cluster, locked);
   });
 }
 
 /** The data to return to; undefined if an interrupted undo has already put it in place. */
 function undoTarget({ name, disk }: DeployedVolume, listing: Listing, folder?: string): OldData | undefined {
-  const kept = oldDataIn(listing);
-  const named = kept.find((one) => one.name === folder);
+  const retained = oldDataIn(listing);
+  const named = retained.find((one) => one.name === folder);
   if (named === undefined && isUnfinished("undo", listing)) return undefined;
   const old = folder === undefined ? dataBefore(listing) : named;
   if (old !== undefined) return old;
-  if (kept.length > 0)
+  if (retained.length > 0)
     throw new Error(
-      `name one of the folders with old data of ${name}: ${kept.map((one) => one.name).join(", ")}`,
+      `name one of the folders with old data of ${name}: ${retained.map((one) => one.name).join(", ")}`,
     );
   const hint =
     disk === undefined ? "" : "; after a restore from a snapshot, restore a snapshot of the old disk";

@@ -15,38 +15,42 @@ import { COMMAND, progress, warn } from "../../../client/terminal/print";
 import type { Declared } from "../../deploy/declared-services";
 import { runJob } from "./run-job";
 
-type Step = Declared["needs"][number];
+type Dependency = Declared["needs"][number];
 
 /** How long a service may take to start, including the pull of its image, in seconds. */
 const START_SEC = 900;
 
 /** All that a service depends on, directly or not, each after its own dependencies. One may be started first, and awaited later. */
-export function dependencySteps(
+export function orderedDependencies(
   service: string,
   declared: readonly Pick<Declared, "service" | "needs">[],
-): Step[] {
-  const [steps, seen] = [new Map<string, Step>(), new Set<string>()];
+): Dependency[] {
+  const [dependencies, seen] = [new Map<string, Dependency>(), new Set<string>()];
   const visit = (name: string): void => {
     if (seen.has(name)) return;
     seen.add(name);
     const needs = declared.find((one) => one.service === name)?.needs ?? [];
     for (const need of needs) {
       visit(need.service);
-      steps.set(need.service, { ...need, isAwaited: false });
+      dependencies.set(need.service, { ...need, isAwaited: false });
     }
     // All start first, because one may need another to become healthy.
-    for (const need of needs) if (need.isAwaited) steps.set(`await ${need.service}`, need);
+    for (const need of needs) if (need.isAwaited) dependencies.set(`await ${need.service}`, need);
   };
   visit(service);
-  return [...steps.values()];
+  return [...dependencies.values()];
 }
 
 /**
  * Names the dependencies that have completed, such as a database after SIGTERM, which not even `--deps` repeats. Without that option, it
  * also names the stopped ones, which Docker Compose would start.
  */
-export function mentionAbsent(steps: readonly Step[], replicas: readonly ReplicaStatus[], deps?: true): void {
-  const needed = replicas.filter((one) => steps.some(({ service }) => service === one.service));
+export function mentionAbsent(
+  dependencies: readonly Dependency[],
+  replicas: readonly ReplicaStatus[],
+  deps?: true,
+): void {
+  const needed = replicas.filter((one) => dependencies.some(({ service }) => service === one.service));
   const namesOf = (some: readonly ReplicaStatus[]) => [...new Set(some.map(({ service }) => service))];
   for (const name of namesOf(needed.filter(hasCompleted)))
     warn(`the dependency ${name} has exited with 0; if it must run: npx ${COMMAND} restart ${name}`);
@@ -59,16 +63,19 @@ export function mentionAbsent(steps: readonly Step[], replicas: readonly Replica
  *
  * @throws Error if one is not deployed, or fails
  */
-export async function startDependencies(cluster: DeployedCluster, steps: readonly Step[]): Promise<void> {
+export async function startDependencies(
+  cluster: DeployedCluster,
+  dependencies: readonly Dependency[],
+): Promise<void> {
   const [all, jobs] = [await declaredReplicas(cluster), await jobNames(cluster)];
   const own = (name: string) => all.filter(({ service }) => service === name);
-  const missing = steps.find(({ service }) => !jobs.includes(service) && own(service).length === 0);
+  const missing = dependencies.find(({ service }) => !jobs.includes(service) && own(service).length === 0);
   if (missing !== undefined) throw notDeployed(missing.service);
-  for (const step of steps) {
-    const { service, isAwaited } = step;
+  for (const dependency of dependencies) {
+    const { service, isAwaited } = dependency;
     const isReady = jobs.includes(service)
       ? isAwaited || (await runJob(cluster, service, { isDependency: true })) === 0
-      : await takeStep(cluster, step, own(service));
+      : await startOrAwait(cluster, dependency, own(service));
     if (!isReady)
       throw new Error(
         `the dependency ${service} has failed, so the command did not run; see: npx ${COMMAND} logs ${service}`,
@@ -83,9 +90,9 @@ export function notDeployed(name: string): Error {
   );
 }
 
-async function takeStep(
+async function startOrAwait(
   cluster: DeployedCluster,
-  { service, isAwaited }: Step,
+  { service, isAwaited }: Dependency,
   before: readonly ReplicaStatus[],
 ): Promise<boolean> {
   const wasStopped = before.some(isStopped);

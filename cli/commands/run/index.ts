@@ -8,8 +8,8 @@ import {
 } from "../../command-line/container-command";
 import { numberParser, parser } from "../../command-line/parsers";
 import { COMMAND, warn } from "../../../client/terminal/print";
-import { dependencySteps, mentionAbsent, startDependencies } from "./dependencies";
-import { entrypointWords } from "./entrypoint-words";
+import { orderedDependencies, mentionAbsent, startDependencies } from "./dependencies";
+import { entrypointArguments } from "./entrypoint-arguments";
 import { OFFICIAL_IMAGES } from "./official-images";
 import { runImage } from "./run-image";
 import { runJob } from "./run-job";
@@ -90,7 +90,7 @@ export const command: ContainerCommand = new ContainerCommand("run")
   .option(
     "--entrypoint <command>",
     'replace the entrypoint; "" removes it',
-    parser("a command with matching quotes", entrypointWords),
+    parser("a command with matching quotes", entrypointArguments),
   )
   .option("--write-volumes", "write to the volumes even while the service does")
   .option(
@@ -104,40 +104,39 @@ export const command: ContainerCommand = new ContainerCommand("run")
   .option("--deps", "first start the services and jobs that it depends on")
   .option("--no-deps", "start none (default), and do not mention stopped ones")
   .addHelpText("after", HELP)
-  .action(async (name: string, words: string[], options: RunOptions) => {
-    process.exitCode = await run(name, words, options);
+  .action(async (name: string, args: string[], options: RunOptions) => {
+    process.exitCode = await run(name, args, options);
   });
 
-async function run(name: string, words: string[], options: RunOptions): Promise<number> {
+async function run(name: string, args: string[], options: RunOptions): Promise<number> {
   const { entrypoint, user, workdir, cpus, memory, timeLimit, writeVolumes } = options;
   const variables = variablesOf(options);
-  if (entrypoint?.length === 0 && words.length === 0)
-    throw new Error("an empty --entrypoint needs a command");
-  if (/[:/]/.test(name)) return image(name, words);
+  if (entrypoint?.length === 0 && args.length === 0) throw new Error("an empty --entrypoint needs a command");
+  if (/[:/]/.test(name)) return image(name, args);
   const target = await findTarget(name);
   const { deployed, replicas, name: found } = target;
-  if (found === undefined) refuseTypo(name, target, words);
-  if (found === undefined && words.length > 0) {
+  if (found === undefined) refuseTypo(name, target, args);
+  if (found === undefined && args.length > 0) {
     warn(`no service is named ${name}, so this runs the image ${name}:latest`);
-    return image(name, words);
+    return image(name, args);
   }
   const service = found ?? serviceName(name, replicas);
-  const isJob = runsAsJob(service, target, words);
-  const steps = dependencySteps(service, target.declared);
-  if (options.deps !== false) mentionAbsent(steps, replicas, options.deps);
-  if (options.deps) await startDependencies(deployed, steps);
+  const isJob = runsAsJob(service, target, args);
+  const dependencies = orderedDependencies(service, target.declared);
+  if (options.deps !== false) mentionAbsent(dependencies, replicas, options.deps);
+  if (options.deps) await startDependencies(deployed, dependencies);
   // The command may have a password, so it stays out.
   await recordChange(deployed, { action: "run", names: [service] });
   if (isJob) return runJob(deployed, service);
   const settings = { entrypoint, user, workdir, cpus, memory, timeLimit, writeVolumes };
-  const request = { ...settings, service, command: words };
+  const request = { ...settings, service, command: args };
   return runService(deployed, request, { variables, hasTerminal: wantsTerminal(options) });
 }
 
 /** Without a command, another error lists the services and jobs that are deployed. */
-function refuseTypo(name: string, { replicas, jobs, declared }: Target, words: readonly string[]): void {
-  if (words.length > 0 && OFFICIAL_IMAGES.includes(name)) return;
-  const live = words.length > 0 ? [...replicas, ...jobs] : [];
+function refuseTypo(name: string, { replicas, jobs, declared }: Target, args: readonly string[]): void {
+  if (args.length > 0 && OFFICIAL_IMAGES.includes(name)) return;
+  const live = args.length > 0 ? [...replicas, ...jobs] : [];
   const meant = mistypedName(name, [...live, ...declared.filter(({ isInactive }) => isInactive)]);
   if (meant !== undefined)
     throw new Error(`no service is named ${name}; did you mean ${meant}? If you mean an image, add its tag`);
@@ -148,15 +147,15 @@ function refuseTypo(name: string, { replicas, jobs, declared }: Target, words: r
  *
  * @throws Error if another job is given a command or an option
  */
-function runsAsJob(name: string, { jobs, declared }: Target, words: readonly string[]): boolean {
+function runsAsJob(name: string, { jobs, declared }: Target, args: readonly string[]): boolean {
   if (!jobs.includes(name)) return false;
   const given = command.options.find(
     (one) =>
       !FOR_ALL.includes(one.attributeName()) && command.getOptionValueSource(one.attributeName()) === "cli",
   );
   const own = declared.find(({ service }) => service === name);
-  if (own?.isFromCompose) return !own.isInactive && words.length === 0 && given === undefined;
-  if (words.length > 0)
+  if (own?.isFromCompose) return !own.isInactive && args.length === 0 && given === undefined;
+  if (args.length > 0)
     throw new Error(
       `${name} is a job, which runs as it was deployed; leave out the command, or run it in a service. ` +
         "If you mean an image, add its tag",
@@ -167,11 +166,11 @@ function runsAsJob(name: string, { jobs, declared }: Target, words: readonly str
 }
 
 async function image(name: string, typed: string[]): Promise<number> {
-  const words = command.withoutOptions(typed, AFTER_IMAGE);
+  const args = command.withoutOptions(typed, AFTER_IMAGE);
   const options = command.opts<RunOptions>();
   const { entrypoint = [], cpus = 0.2, memory = 256 } = options;
   if (options.writeVolumes) throw new Error("--write-volumes is for services; an image has no volumes");
   if (options.deps) throw new Error("--deps is for services and jobs; an image has no dependencies");
-  const run = { ...options, image: name, command: [...entrypoint, ...words], cpus, memory };
+  const run = { ...options, image: name, command: [...entrypoint, ...args], cpus, memory };
   return runImage(await cluster(), { ...run, variables: variablesOf(options) });
 }

@@ -15,24 +15,24 @@ export class StartLines {
 
   /** Removes Mesos' lines. All else passes at once, also a prompt without a line end. */
   public async *filter(errors: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-    let [held, isOver] = ["", false];
+    let [buffered, isOver] = ["", false];
     for await (const chunk of errors) {
       isOver ||= this.head.length > START_BYTES;
       if (this.head.length <= START_BYTES) this.head += chunk.toString("latin1");
-      if (isOver && held === "") {
+      if (isOver && buffered === "") {
         yield chunk;
         continue;
       }
-      const lines = (held + chunk.toString("latin1")).split(/(?<=\n)/);
-      held = "";
+      const lines = (buffered + chunk.toString("latin1")).split(/(?<=\n)/);
+      buffered = "";
       for (const line of lines) {
         if (isOver || !BEGINNINGS.some((one) => line.startsWith(one) || one.startsWith(line)))
           yield Buffer.from(line, "latin1");
         else if (line.endsWith("\n")) isOver = line.startsWith(LAST);
-        else held = line;
+        else buffered = line;
       }
     }
-    yield Buffer.from(held, "latin1");
+    yield Buffer.from(buffered, "latin1");
   }
 
   /** The exit code as in a shell: 127 if the program is missing, and 126 if it cannot be run. */

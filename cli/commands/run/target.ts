@@ -34,7 +34,7 @@ export interface Target extends Live {
  * @throws Error with the fix, if it is not deployed
  */
 export async function findTarget(typed: string): Promise<Target> {
-  const live = await askCluster().catch((error: Error) => {
+  const live = await fetchLive().catch((error: Error) => {
     if (error instanceof NotDeployed && fullName(typed, readDeclared()))
       error.message += `\n${notDeployed(typed).message}`;
     throw error;
@@ -47,13 +47,13 @@ export async function findTarget(typed: string): Promise<Target> {
   const own = declared.find(({ service }) => service === name);
   if (own?.isInactive && !live.replicas.some(({ service }) => service === name)) {
     install(own);
-    return { ...(await askCluster()), name, declared: read() };
+    return { ...(await fetchLive()), name, declared: read() };
   }
   if (known === undefined && name !== undefined) throw notDeployed(name);
   return { ...live, name, declared };
 }
 
-async function askCluster(): Promise<Live> {
+async function fetchLive(): Promise<Live> {
   const deployed = await cluster();
   return { deployed, replicas: await declaredReplicas(deployed), jobs: await jobNames(deployed) };
 }
@@ -74,11 +74,11 @@ function synthesizeAgain(declared: readonly Declared[]): boolean {
 function install({ stack, service }: Declared): void {
   progress(`${service} is in a profile that is not active, so it is installed first`);
   const flags = ["--no-start", "--for-run", "--skip-synth", "--auto-approve"];
-  const words = ["deploy", `${stack}/${service}`, ...flags];
+  const args = ["deploy", `${stack}/${service}`, ...flags];
   // The deploy gets Ctrl-C too, and must have time to write its state.
   const ignore = (): void => undefined;
   process.on("SIGINT", ignore);
-  const { status, signal } = spawnSync(process.execPath, [PROGRAM, ...words], { stdio: ["ignore", 2, 2] });
+  const { status, signal } = spawnSync(process.execPath, [PROGRAM, ...args], { stdio: ["ignore", 2, 2] });
   process.off("SIGINT", ignore);
   if (status === INTERRUPTED || signal === "SIGINT") process.exit(INTERRUPTED);
   if (status !== 0) throw new Error(`${service} was not installed, so the command did not run`);

@@ -59,9 +59,9 @@ async function save(cluster: DeployedCluster, folder: string): Promise<void> {
 
 /** The machines that answer, by systems like `debian-13`. Each system may have another build of Mesos. */
 async function hostsBySystem(cluster: DeployedCluster): Promise<Map<string, string[]>> {
-  const answers = await onEach(cluster, allHosts(cluster), '. /etc/os-release && echo "$ID-$VERSION_ID"');
+  const responses = await onEach(cluster, allHosts(cluster), '. /etc/os-release && echo "$ID-$VERSION_ID"');
   const systems = new Map<string, string[]>();
-  for (const { host, stdout, stderr } of answers) {
+  for (const { host, stdout, stderr } of responses) {
     const system = stdout.trim();
     if (/^[a-z]+-[\d.]+$/.test(system)) {
       systems.set(system, [...(systems.get(system) ?? []), host]);

@@ -12,7 +12,7 @@ export class CannotScale extends Error {}
  */
 export async function checkScale(cluster: DeployedCluster, numbers: ReplicaNumbers): Promise<ScaleCheck> {
   const { results } = await mastersOf(cluster).all("check-scale", { numbers });
-  const obstacles = new Set(results.flatMap((check) => check.obstacles));
-  if (obstacles.size > 0) throw new CannotScale([...obstacles, "Nothing was changed."].join("\n"));
+  const blockers = new Set(results.flatMap((check) => check.obstacles));
+  if (blockers.size > 0) throw new CannotScale([...blockers, "Nothing was changed."].join("\n"));
   return results.reduce((latest, check) => (check.time > latest.time ? check : latest));
 }

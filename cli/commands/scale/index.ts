@@ -4,7 +4,7 @@ import type { Signature } from "../../../lib/contracts/release-format";
 import type { CheckedService, ReplicaNumbers } from "../../../machines/protocol/requests/by-hand";
 import { cluster } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
-import { askAny, mastersOf } from "../../../client/cluster/launcher";
+import { requestAny, mastersOf } from "../../../client/cluster/launcher";
 import type { LauncherError } from "../../../client/cluster/launcher/session";
 import { operating } from "../../../client/cluster/operations";
 import {
@@ -114,7 +114,7 @@ async function changeAfter(
   name: string,
   own: Signature,
 ): Promise<string | undefined> {
-  const { releases } = await askAny(cluster, "releases", {});
+  const { releases } = await requestAny(cluster, "releases", {});
   const last = releases.findLast(({ tasks }) => tasks.some((one) => one.name === name));
   if (last?.person === undefined || last.id === own.id) return undefined;
   return printable([last.person, "ran", last.action, last.detail].filter(Boolean).join(" "));
@@ -128,11 +128,11 @@ function outlook({ scalesByLoad, declared }: CheckedService, replicas: number): 
 export type Request = readonly [service: string, replicas: number];
 
 /** @throws Error unless the argument is like `web=3` */
-export function parseRequest(word: string): Request {
-  const [, name, number] = /^([^=]+)=(\d+)$/.exec(word) ?? [];
+export function parseRequest(arg: string): Request {
+  const [, name, number] = /^([^=]+)=(\d+)$/.exec(arg) ?? [];
   if (name === undefined || Number(number) > MOST_REPLICAS)
     throw new Error(
-      `each argument must be like web=3, with 0 to ${MOST_REPLICAS} replicas, got ${JSON.stringify(word)}`,
+      `each argument must be like web=3, with 0 to ${MOST_REPLICAS} replicas, got ${JSON.stringify(arg)}`,
     );
   return [name, Number(number)];
 }

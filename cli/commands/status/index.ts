@@ -4,33 +4,33 @@ import { cluster } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { machineName, nameInTag } from "../../../client/cluster/machine-names";
 import { environmentRemarks } from "../../../client/cluster/environment-scope";
-import { askJobs, isJobHealthy, jobRemarks, jobTable } from "../../../client/cluster/jobs";
-import { askAny } from "../../../client/cluster/launcher";
+import { queryJobs, isJobHealthy, jobRemarks, jobTable } from "../../../client/cluster/jobs";
+import { requestAny } from "../../../client/cluster/launcher";
 import { leftRemarks } from "../../../client/cluster/left-tasks";
 import { rebootRemarks } from "../../../client/cluster/machines/night-reboots";
 import { withAgentNames } from "../../../client/cluster/nodes";
 import {
-  askAllReplicas,
-  askReplicas,
+  queryAllReplicas,
+  queryReplicas,
   inScope,
   type ReplicaStatus,
   isHealthy,
 } from "../../../client/cluster/replicas";
 import { type PortState, portStates, portTable } from "../../../client/cluster/published-ports";
 import {
-  askRouters,
+  queryRouters,
   routeRemarks,
   type RouteState,
   routeStates,
   routeTable,
 } from "../../../client/cluster/routes";
 import { scaleRemarks } from "../../../client/cluster/scales";
-import { askRules, ruleRemarks } from "../../../client/cluster/traffic-rules";
+import { queryRules, ruleRemarks } from "../../../client/cluster/traffic-rules";
 import { portKey } from "../../../lib/contracts/router";
 import { servicesOf, type TrafficRule } from "../../../lib/contracts/traffic-rules";
 import { storageFaults } from "../../../client/cluster/volumes/storage-faults";
 import {
-  askVolumes,
+  queryVolumes,
   type SeenVolume,
   volumeRemarks,
   volumeTable,
@@ -40,7 +40,7 @@ import { migrationAdvice, refuseWhileHalted } from "../../migration";
 import { COMMAND, printReport, type Report, warn } from "../../../client/terminal/print";
 import { explained, machineRemarks } from "./machine-problems";
 import { protectionRemarks, statusLines } from "./status-table";
-import { askUsage, usageLines } from "./usage";
+import { fetchUsage, usageLines } from "./usage";
 
 interface StatusOptions {
   readonly json?: boolean;
@@ -141,13 +141,13 @@ async function status(cluster: DeployedCluster, options: StatusOptions): Promise
 }
 
 async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Report> {
-  const all = await askAllReplicas(cluster);
+  const all = await queryAllReplicas(cluster);
   const replicas = inScope(cluster, all);
   const [volumes, faults, routers, { jobs }, machines, reboots, rules] = await Promise.all([
-    askVolumes(cluster),
+    queryVolumes(cluster),
     storageFaults(cluster, replicas),
-    askRouters(cluster, replicas),
-    askJobs(cluster),
+    queryRouters(cluster, replicas),
+    queryJobs(cluster),
     json ? [] : machineRemarks(cluster, replicas),
     json ? [] : rebootRemarks(cluster),
     currentRules(cluster, replicas),
@@ -189,13 +189,13 @@ async function currentRules(
   replicas: readonly ReplicaStatus[],
 ): Promise<readonly TrafficRule[]> {
   if (!replicas.some(({ routed }) => routed)) return [];
-  return (await askRules(cluster).catch(() => undefined))?.current ?? [];
+  return (await queryRules(cluster).catch(() => undefined))?.current ?? [];
 }
 
 async function jobReport(cluster: DeployedCluster, json: boolean): Promise<Report> {
-  const { jobs, isUnknown } = await askJobs(cluster);
+  const { jobs, isUnknown } = await queryJobs(cluster);
   // fails with the reason
-  if (isUnknown) await askAny(cluster, "jobs", {});
+  if (isUnknown) await requestAny(cluster, "jobs", {});
   const lines =
     jobs.length === 0
       ? ["the cluster has no jobs"]
@@ -204,8 +204,8 @@ async function jobReport(cluster: DeployedCluster, json: boolean): Promise<Repor
 }
 
 async function usageReport(cluster: DeployedCluster, json: boolean): Promise<Report> {
-  const replicas = await askReplicas(cluster);
-  const usages = await askUsage(cluster, replicas);
+  const replicas = await queryReplicas(cluster);
+  const usages = await fetchUsage(cluster, replicas);
   return {
     lines: json ? [JSON.stringify(usages)] : usageLines(usages),
     ok: replicas.every(isHealthy),

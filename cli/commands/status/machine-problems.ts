@@ -2,11 +2,11 @@ import type { Laggard, MasterFaults } from "../../../machines/protocol/requests/
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { machineName } from "../../../client/cluster/machine-names";
 import { mastersOf } from "../../../client/cluster/launcher";
-import type { Answer } from "../../../client/cluster/launcher/masters";
+import type { LauncherResponse } from "../../../client/cluster/launcher/masters";
 import type { ReplicaStatus } from "../../../client/cluster/replicas";
 import { onEach, type RemoteRun } from "../../../client/cluster/ssh/run";
 import { SSH_COULD_NOT_CONNECT } from "../../../client/cluster/ssh/ssh-args";
-import { ASKED_AGENTS, FULL, percentUsed } from "../../../client/cluster/volumes/volume-states";
+import { MAX_QUERIED_AGENTS, FULL, percentUsed } from "../../../client/cluster/volumes/volume-states";
 import { COMMAND } from "../../../client/terminal/print";
 
 /** The folders to which a node writes. Each may have a disk of its own. */
@@ -14,7 +14,7 @@ const FOLDERS =
   "/ /run /tmp /opt /var/log /var/lib/mesos /var/lib/zookeeper /var/lib/cdktf-mesos-volumes/*/*/";
 
 /** Prints `down UNIT` for each unit that should run and does not, and the use of the disks. Machines of a rehearsal have neither. */
-const ASK =
+const MACHINE_QUERY =
   "test -d /run/systemd/system || exit 0; " +
   "for unit in weave zookeeper mesos-master mesos-launcher mesos-agent mesos-dns mesos-network; do " +
   'systemctl is-enabled --quiet "$unit" && ! systemctl is-active --quiet "$unit" && echo "down $unit"; ' +
@@ -38,9 +38,9 @@ export async function machineRemarks(
   // we know nothing about machines that a program describes in its own outputs
   if (cluster.name === undefined) return ofLauncher;
   const { masters, agents, volumes = [] } = cluster;
-  const hosts = [...masters, ...agents.slice(0, ASKED_AGENTS), ...volumes.map(({ host }) => host)];
+  const hosts = [...masters, ...agents.slice(0, MAX_QUERIED_AGENTS), ...volumes.map(({ host }) => host)];
   const [runs, faults] = await Promise.all([
-    onEach(cluster, [...new Set(hosts)], ASK),
+    onEach(cluster, [...new Set(hosts)], MACHINE_QUERY),
     mastersOf(cluster).each("faults", {}),
   ]);
   const remarks = runs.flatMap((run) => {
@@ -57,7 +57,7 @@ export async function machineRemarks(
       ...unitRemarks(name, downUnits(run)),
       ...faults
         .filter(({ host }) => host === run.host)
-        .flatMap((answer) => faultRemarks(cluster, name, answer)),
+        .flatMap((response) => faultRemarks(cluster, name, response)),
     ];
   });
   return runs.some((run) => downUnits(run).includes("mesos-launcher"))
@@ -91,7 +91,7 @@ function unitRemarks(name: string, units: readonly string[]): string[] {
 function faultRemarks(
   cluster: DeployedCluster,
   name: string,
-  { result, error }: Answer<MasterFaults>,
+  { result, error }: LauncherResponse<MasterFaults>,
 ): string[] {
   // A launcher cannot report its own program.
   if (error !== undefined)

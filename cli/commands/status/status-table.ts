@@ -82,10 +82,10 @@ export function replicaTable(
   const others = rows.map(({ cells }, index) => [...cells, ...(commits[index] ?? [])]);
   const used =
     Math.max(...textTable([...head, ...last("commit")], others).map((line) => line.length)) + "  ".length;
-  const room = Math.max(LEAST_IMAGE_WIDTH, columns - used);
+  const freeColumns = Math.max(LEAST_IMAGE_WIDTH, columns - used);
   const whole = rows.map(({ cells, image }, index) => [
     ...cells,
-    shortImage(image, room),
+    shortImage(image, freeColumns),
     ...(commits[index] ?? []),
   ]);
   return textTable([...head, "image", ...last("commit")], whole);

@@ -1,7 +1,7 @@
 import type { TaskUsage } from "../../../machines/protocol/requests/status";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { machineName } from "../../../client/cluster/machine-names";
-import { askAny } from "../../../client/cluster/launcher";
+import { requestAny } from "../../../client/cluster/launcher";
 import { replicaName, type ReplicaStatus } from "../../../client/cluster/replicas";
 import { progress } from "../../../client/terminal/print";
 import { textTable } from "../../../client/terminal/text";
@@ -18,11 +18,11 @@ const LEAST = 32 * MIB;
 export type ReplicaUsage = Partial<TaskUsage> & { readonly copy: string; readonly restarts: number };
 
 /** Measures the tasks on all agents for two seconds. */
-export async function askUsage(
+export async function fetchUsage(
   cluster: DeployedCluster,
   replicas: readonly ReplicaStatus[],
 ): Promise<ReplicaUsage[]> {
-  const { tasks, silent } = await askAny(cluster, "usage", {});
+  const { tasks, silent } = await requestAny(cluster, "usage", {});
   for (const address of silent)
     progress(
       `the tasks of ${machineName(cluster, address)} could not be measured: its Mesos agent does not answer`,

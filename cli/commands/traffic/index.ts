@@ -3,12 +3,12 @@ import { cluster } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { machineName } from "../../../client/cluster/machine-names";
 import { isInScope } from "../../../client/cluster/environment-scope";
-import { askAny, mastersOf } from "../../../client/cluster/launcher";
+import { requestAny, mastersOf } from "../../../client/cluster/launcher";
 import { newSignature } from "../../../client/cluster/releases/checkout";
 import { recordChange } from "../../../client/cluster/releases/record";
 import { declaredReplicas } from "../../../client/cluster/replicas";
 import { serviceNames } from "../../../client/cluster/service-names";
-import { askRules, blockScope, type KnownRules, ruleText } from "../../../client/cluster/traffic-rules";
+import { queryRules, blockScope, type KnownRules, ruleText } from "../../../client/cluster/traffic-rules";
 import { readDuration } from "../../../client/terminal/past-time";
 import { COMMAND, print, warn } from "../../../client/terminal/print";
 import type { Declaration } from "../../../machines/protocol/declaration-format";
@@ -16,7 +16,7 @@ import { bitsOf, contains, networkText } from "../../../lib/contracts/networks";
 import {
   entrancesOf,
   extended,
-  holds,
+  isInForce,
   keyOf,
   mergedRules,
   MOST_ALLOWED,
@@ -26,7 +26,7 @@ import {
 import { clusterHelp } from "../../command-line/help";
 import { parser, repeated } from "../../command-line/parsers";
 import { hiddenClientGaps, hostPortGaps, ownProxyGaps } from "./gaps";
-import { closedBy, movedLines, released } from "./maintenance";
+import { closedBy, movedLines, withoutServices } from "./maintenance";
 
 interface TrafficOptions {
   /** In seconds. */
@@ -106,7 +106,10 @@ export const command: Command = new Command("traffic")
     checkArguments(kind, typed, options);
     const networks = kind === "block" ? typed.map(blockedNetwork) : [];
     const deployed = await cluster();
-    const known = { ...(await askRules(deployed)), declared: await askAny(deployed, "declarations", {}) };
+    const known = {
+      ...(await queryRules(deployed)),
+      declared: await requestAny(deployed, "declarations", {}),
+    };
     if (kind === undefined) return list(known, options);
     const { subjects, gaps } =
       kind === "block"
@@ -206,23 +209,23 @@ async function change(
     if (options.end) return { ...subject, time, until: before?.until ?? until, isEnded: true };
     const allowed = options.allow && [...new Set(options.allow)];
     const rule = { ...subject, allowed, time, until, person: by.person };
-    return before && holds(before, now) ? extended(rule, before) : rule;
+    return before && isInForce(before, now) ? extended(rule, before) : rule;
   });
   const names = subjects.filter(({ kind }) => kind === "maintenance").map(({ target }) => target);
-  const holding = mergedRules([...all, ...rules], now).filter((rule) => holds(rule, now));
-  if (!options.end && holding.length > MOST_RULES)
+  const inForce = mergedRules([...all, ...rules], now).filter((rule) => isInForce(rule, now));
+  if (!options.end && inForce.length > MOST_RULES)
     throw new Error(
-      `a cluster takes at most ${MOST_RULES} blocks, got ${holding.length}; block networks instead`,
+      `a cluster takes at most ${MOST_RULES} blocks, got ${inForce.length}; block networks instead`,
     );
   const { missed } = await mastersOf(deployed).all("add-traffic-rules", {
-    rules: [...rules, ...released(names, current, declared)],
+    rules: [...rules, ...withoutServices(names, current, declared)],
   });
   if (missed.length > 0) warn(`not reached: ${missed.join(", ")}; the other masters will pass the change on`);
   const late = await mastersOf(deployed).any("late-routers", {});
-  const hasHeld = (rule: TrafficRule): boolean =>
+  const wasInForce = (rule: TrafficRule): boolean =>
     current.some((one) => keyOf(one) === keyOf(rule)) ||
-    released([rule.target], current, declared).length > 0;
-  for (const rule of rules) print(options.end ? endText(rule, hasHeld(rule)) : ruleText(rule));
+    withoutServices([rule.target], current, declared).length > 0;
+  for (const rule of rules) print(options.end ? endText(rule, wasInForce(rule)) : ruleText(rule));
   if (options.end)
     for (const rule of overlapping(subjects, current)) warn(`another block remains: ${ruleText(rule)}`);
   if (names.length > 0)
@@ -242,7 +245,7 @@ function overlapping(ended: readonly Subject[], rules: readonly TrafficRule[]): 
   return rules.filter((rule) => !keys.has(keyOf(rule)) && overlaps(rule));
 }
 
-function endText({ kind, target, environment }: TrafficRule, hasHeld: boolean): string {
+function endText({ kind, target, environment }: TrafficRule, wasInForce: boolean): string {
   const what = `${kind} of ${target}${environment ? ` in ${environment}` : ""}`;
-  return hasHeld ? `the ${what} has ended` : `there was no ${what}`;
+  return wasInForce ? `the ${what} has ended` : `there was no ${what}`;
 }

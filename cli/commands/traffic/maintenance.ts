@@ -15,7 +15,7 @@ export function closedBy(rule: TrafficRule, { name, routes }: Declaration): stri
  *
  * @returns the rules that change
  */
-export function released(
+export function withoutServices(
   names: readonly string[],
   current: readonly TrafficRule[],
   declared: readonly Declaration[],

@@ -16,7 +16,7 @@ import { breakingLines } from "./changelog";
 import { installVersion } from "./install-version";
 import { findInstallation, type Installation, manifestIn, packageFolder, programOf } from "./installation";
 import { chooseSource } from "./source";
-import { runStep } from "../../new-project/run-step";
+import { runProgram } from "../../new-project/run-program";
 import { clusterSummaries } from "../../../client/stacks/template";
 import { shellWord } from "../../../lib/contracts/shell-word";
 
@@ -141,7 +141,7 @@ async function remainingLines(installation: Installation, signal: AbortSignal): 
     const renew = `npx cdktf-mesos ${args.map(shellWord).join(" ")}`;
     try {
       const found = (
-        await runStep(project, [programOf(installation), ...args, "--dry-run", "--quiet"], signal)
+        await runProgram(project, [programOf(installation), ...args, "--dry-run", "--quiet"], signal)
       ).trim();
       if (found !== "")
         lines.push(`Renew the machines of ${name} with ${renew}:`, found.replace(/^/gm, "  "));

@@ -1,5 +1,5 @@
 import * as fs from "node:fs";
-import { inSteps, runStep } from "../../new-project/run-step";
+import { withProgress, runProgram } from "../../new-project/run-program";
 import { lockFolder } from "../../../client/stacks/folder-lock";
 import { outputFolder, stackNames } from "../../../client/stacks/stack-files";
 import { synthesize } from "../../../client/stacks/synthesize";
@@ -26,11 +26,11 @@ export async function installVersion(
   const undo = new Undo();
   let hasTouchedStacks = false;
   try {
-    await inSteps(progress, async (step) => {
-      await install({ ...installation, undo, step, signal }, source);
-      step("synthesizing with the new version");
+    await withProgress(progress, async (announce) => {
+      await install({ ...installation, undo, announce, signal }, source);
+      announce("synthesizing with the new version");
       hasTouchedStacks = true;
-      await runStep(project, [programOf(installation), "synth"], signal);
+      await runProgram(project, [programOf(installation), "synth"], signal);
     });
   } catch (error) {
     const reason = signal.aborted ? "interrupted" : withoutLogins((error as Error).message);
@@ -52,7 +52,7 @@ async function install(work: Work, source: Source): Promise<void> {
   fs.mkdirSync(outputFolder(work.project), { recursive: true });
   // a running deploy must not have its code replaced
   const unlock = lockFolder(outputFolder(work.project), "synth");
-  work.step(`getting ${PACKAGE} from ${withoutLogins(source.place)}`);
+  work.announce(`getting ${PACKAGE} from ${withoutLogins(source.place)}`);
   await (work.isClone ? mergeClone : replacePackage)(work, source).finally(unlock);
   const { name, version = "0.0.0" } = manifestIn(packageFolder(work));
   if (name !== PACKAGE)

@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { readJson, type Versions } from "../../new-project/json-file";
-import { runStep } from "../../new-project/run-step";
+import { runProgram } from "../../new-project/run-program";
 import { readCdktfJson } from "../../../client/stacks/cdktf-json";
 import type { Undo } from "./undo";
 
@@ -46,7 +46,7 @@ export async function findInstallation(folder: string, signal: AbortSignal): Pro
   if (lock?.endsWith("package-lock.json") === false)
     throw new Error(`${lock} belongs to another package manager than npm; ${byHand}`);
   // npm masks parts of a path that look like secrets, so only its depth is used
-  const depth = upwards((await runStep(home, ["npm", "prefix"], signal)).trim()).length;
+  const depth = upwards((await runProgram(home, ["npm", "prefix"], signal)).trim()).length;
   const root = upwards(home).at(-depth) ?? home;
   const modules = path.join(root, "node_modules");
   if (fs.lstatSync(modules, { throwIfNoEntry: false })?.isSymbolicLink())
@@ -86,13 +86,13 @@ function upwards(folder: string): string[] {
 export interface Work extends Installation {
   readonly undo: Undo;
   /** Announces a phase. */
-  readonly step: (text: string) => void;
+  readonly announce: (text: string) => void;
   readonly signal: AbortSignal;
 }
 
 /** Runs `npm install` in the project, also for its development dependencies. */
 export async function npmInstall({ home, signal }: Work, ...args: string[]): Promise<void> {
-  await runStep(
+  await runProgram(
     home,
     ["npm", "install", "--include=dev", "--no-audit", "--no-fund", "--loglevel=error", ...args],
     signal,

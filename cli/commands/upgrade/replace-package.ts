@@ -2,7 +2,7 @@ import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { VENDOR } from "../../new-project/packages";
-import { runStep } from "../../new-project/run-step";
+import { runProgram } from "../../new-project/run-program";
 import { manifestIn, npmInstall, PACKAGE, packageFolder, SECTIONS, type Work } from "./installation";
 import type { Source } from "./source";
 
@@ -14,24 +14,24 @@ const PACK = "tools/new-project/pack.ts";
 
 /** Installs another version in a project. One that has its package in `vendor/` keeps it there, whatever the source. */
 export async function replacePackage(work: Work, source: Source): Promise<void> {
-  const { home, root, declared, undo, step, signal } = work;
+  const { home, root, declared, undo, announce, signal } = work;
   const isDirect = vendored(work, PACKAGE) === undefined && source.kind !== "folder";
   const tarball = isDirect ? undefined : await vendor(work, (folder) => pack(source, folder, signal));
-  step(
+  announce(
     isDirect && source.kind === "git"
       ? "compiling and installing with npm, which takes minutes"
       : "installing packages with npm",
   );
-  undo.keepFile(path.join(home, "package.json"));
-  for (const lock of ["package-lock.json", "npm-shrinkwrap.json"]) undo.keepFile(path.join(root, lock));
-  for (const folder of new Set([home, root])) undo.keepPackages(folder);
+  undo.backUpFile(path.join(home, "package.json"));
+  for (const lock of ["package-lock.json", "npm-shrinkwrap.json"]) undo.backUpFile(path.join(root, lock));
+  for (const folder of new Set([home, root])) undo.backUpPackages(folder);
   if (TOOLS in declared) await dropTools(work);
   await npmInstall(work, "--save", `${PACKAGE}@${tarball ?? source.place}`);
   // with the tools, npm has removed the links to the commands, even those of a library that has not changed
-  if (TOOLS in declared) await runStep(home, ["npm", "rebuild", "--ignore-scripts", PACKAGE], signal);
+  if (TOOLS in declared) await runProgram(home, ["npm", "rebuild", "--ignore-scripts", PACKAGE], signal);
   for (const old of [vendored(work, PACKAGE), vendored(work, TOOLS)]) {
     if (old === undefined || old === tarball) continue;
-    undo.keepFile(old);
+    undo.backUpFile(old);
     fs.rmSync(old, { force: true });
   }
 }
@@ -52,7 +52,7 @@ async function vendor({ home, undo }: Work, write: (folder: string) => Promise<u
       .filter((file) => file.endsWith(".tgz"))
       .join();
     const tarball = path.join(home, VENDOR, name);
-    undo.keepFile(tarball);
+    undo.backUpFile(tarball);
     fs.copyFileSync(path.join(folder, name), tarball);
     return tarball;
   } finally {
@@ -62,18 +62,22 @@ async function vendor({ home, undo }: Work, write: (folder: string) => Promise<u
 
 function pack({ kind, place }: Source, folder: string, signal: AbortSignal): Promise<string> {
   const has = (file: string) => kind === "folder" && fs.existsSync(path.join(place, file));
-  if (!has("lib/index.ts")) return runStep(folder, ["npm", "pack", "--loglevel=error", place], signal);
+  if (!has("lib/index.ts")) return runProgram(folder, ["npm", "pack", "--loglevel=error", place], signal);
   if (!has(PACK))
     throw new Error(`the clone ${place} is older than this command; run git pull && npm ci there`);
   if (!has("node_modules/tsx")) throw new Error(`the clone ${place} has no packages; run npm ci there`);
-  return runStep(place, [process.execPath, "--require", "tsx/cjs", PACK, folder], signal);
+  return runProgram(place, [process.execPath, "--require", "tsx/cjs", PACK, folder], signal);
 }
 
 /** Removes the tools from package.json. If the command `cdktf` came with them, the project keeps it. */
 async function dropTools(work: Work): Promise<void> {
   const { home, declared, signal } = work;
   const { version } = manifestIn(packageFolder(work, "cdktf-cli"));
-  await runStep(home, ["npm", "pkg", "delete", ...SECTIONS.map((section) => `${section}.${TOOLS}`)], signal);
+  await runProgram(
+    home,
+    ["npm", "pkg", "delete", ...SECTIONS.map((section) => `${section}.${TOOLS}`)],
+    signal,
+  );
   if (version !== undefined && !("cdktf-cli" in declared))
-    await runStep(home, ["npm", "pkg", "set", `optionalDependencies.cdktf-cli=^${version}`], signal);
+    await runProgram(home, ["npm", "pkg", "set", `optionalDependencies.cdktf-cli=^${version}`], signal);
 }

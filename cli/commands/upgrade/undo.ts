@@ -3,19 +3,19 @@ import * as path from "node:path";
 import { succeeds } from "../../../lib/contracts/attempt";
 
 /** The folder in `node_modules` with its earlier content. npm, git and synths all ignore it there. */
-const KEPT = ".before-upgrade";
+const BACKUP_FOLDER = ".before-upgrade";
 
 /** Remembers how to take back each change of an upgrade. That needs no registry, and no source of the earlier version. */
 export class Undo {
-  private readonly steps: (() => unknown)[] = [];
+  private readonly actions: (() => unknown)[] = [];
   private readonly copies: string[] = [];
 
-  public add(step: () => unknown): void {
-    this.steps.unshift(step);
+  public add(action: () => unknown): void {
+    this.actions.unshift(action);
   }
 
   /** Call this before a file is written or removed. It creates the file's folder. */
-  public keepFile(file: string): void {
+  public backUpFile(file: string): void {
     const folder = path.dirname(file);
     if (fs.mkdirSync(folder, { recursive: true }) !== undefined) this.add(() => fs.rmdirSync(folder));
     const content = fs.existsSync(file) ? fs.readFileSync(file) : undefined;
@@ -23,29 +23,30 @@ export class Undo {
   }
 
   /** Call this before npm changes the packages of a project. */
-  public keepPackages(project: string): void {
+  public backUpPackages(project: string): void {
     const modules = path.join(project, "node_modules");
     if (!fs.existsSync(modules)) return this.add(() => remove(modules));
-    const copy = path.join(modules, KEPT);
+    const copy = path.join(modules, BACKUP_FOLDER);
     // an upgrade that was killed has left it
     remove(copy);
     this.copies.push(copy);
     // npm replaces packages as a whole, but writes into this file, and so into its hard link
-    this.keepFile(path.join(modules, ".package-lock.json"));
+    this.backUpFile(path.join(modules, ".package-lock.json"));
     linkTree(modules, copy);
     this.add(() => {
-      const kept = fs.readdirSync(copy);
-      for (const name of fs.readdirSync(modules)) if (name !== KEPT) remove(path.join(modules, name));
-      for (const name of kept) fs.renameSync(path.join(copy, name), path.join(modules, name));
+      const saved = fs.readdirSync(copy);
+      for (const name of fs.readdirSync(modules))
+        if (name !== BACKUP_FOLDER) remove(path.join(modules, name));
+      for (const name of saved) fs.renameSync(path.join(copy, name), path.join(modules, name));
     });
   }
 
   /** Takes back all changes, the last one first. @returns the errors of the actions that have failed */
   public async restore(): Promise<string[]> {
     const errors: string[] = [];
-    for (const step of this.steps) {
+    for (const action of this.actions) {
       try {
-        await step();
+        await action();
       } catch (error) {
         errors.push((error as Error).message);
       }

@@ -11,8 +11,8 @@ import { printable, textTable } from "../../../client/terminal/text";
 import { sizeText } from "../../../lib/contracts/upload-format";
 import { clusterHelp } from "../../command-line/help";
 import { confirm } from "../../deploy/apply";
-import { deleteData, type Inventory, takeInventory } from "./ask-cluster";
-import type { Judged } from "./verdicts";
+import { deleteData, type Inventory, takeInventory } from "./query-cluster";
+import type { Evaluated } from "./evaluate-use";
 
 const HELP = `
 It covers all stacks and projects on the cluster. Data is unused if no deployed
@@ -108,22 +108,24 @@ async function remove(
  *
  * @throws Error if one of the names has none, or the inventory is incomplete
  */
-export function toDelete({ data, problems }: Inventory, names: readonly string[]): Judged[] {
+export function toDelete({ data, problems }: Inventory, names: readonly string[]): Evaluated[] {
   if (problems.length > 0) throw new Error([...problems.map(printable), "nothing was deleted"].join("\n"));
   const chosen = names.length === 0 ? data : named(data, names, ({ name }) => [name]);
-  const kept = chosen.find(
+  const retained = chosen.find(
     ({ name }) => names.includes(name) && !chosen.some((one) => one.name === name && one.isUnused),
   );
-  if (kept === undefined) return chosen.filter(({ isUnused }) => isUnused);
-  const fix = kept.kind === "volume" ? "; remove the volume from its program, and deploy" : "";
-  throw new Error(printable(`${kept.name} must be unused, got "${kept.remark}"${fix}. Nothing was deleted`));
+  if (retained === undefined) return chosen.filter(({ isUnused }) => isUnused);
+  const fix = retained.kind === "volume" ? "; remove the volume from its program, and deploy" : "";
+  throw new Error(
+    printable(`${retained.name} must be unused, got "${retained.remark}"${fix}. Nothing was deleted`),
+  );
 }
 
 function named(
-  data: readonly Judged[],
+  data: readonly Evaluated[],
   names: readonly string[],
-  namesOf: (one: Judged) => string[],
-): Judged[] {
+  namesOf: (one: Evaluated) => string[],
+): Evaluated[] {
   const unknown = names.find((name) => !data.some((one) => namesOf(one).includes(name)));
   if (unknown !== undefined)
     throw new Error(`NAME must be in the list of npx ${COMMAND} volumes, got ${JSON.stringify(unknown)}`);
@@ -131,7 +133,7 @@ function named(
 }
 
 /** The table for people, with the space that a deletion would free. */
-export function listLines(data: readonly Judged[]): string[] {
+export function listLines(data: readonly Evaluated[]): string[] {
   if (data.length === 0) return ["the agents have no data of volumes"];
   const unused = data.filter(({ isUnused }) => isUnused);
   if (unused.length === 0) return tableOf(data, true);
@@ -142,7 +144,7 @@ export function listLines(data: readonly Judged[]): string[] {
   return [...tableOf(data, true), "", ...backups, hint];
 }
 
-function tableOf(data: readonly Judged[], indents = false): string[] {
+function tableOf(data: readonly Evaluated[], indents = false): string[] {
   const rows = data.map(({ name, path, home, agent, bytes, remark }) => [
     (indents && path.startsWith(`${home}/`) ? "  " : "") + printable(name),
     agent,
@@ -152,14 +154,14 @@ function tableOf(data: readonly Judged[], indents = false): string[] {
   return textTable(["name", "agent", "size", "state"], rows);
 }
 
-function totalOf(data: readonly Judged[]): string {
+function totalOf(data: readonly Evaluated[]): string {
   return sizeText(data.reduce((sum, { bytes }) => sum + bytes, 0));
 }
 
 /** In JSON, an agent of a group has its number in the whole cluster. */
 function jsonOf(
   deployed: DeployedCluster,
-  { name, kind, host, path, bytes, usedBy, isUnused, remark }: Judged,
+  { name, kind, host, path, bytes, usedBy, isUnused, remark }: Evaluated,
 ): object {
   const agent = deployed.ownLogins?.get(host)?.name ?? numberedNames(deployed).get(host) ?? host;
   return { name, kind, agent, path, bytes, usedBy, isUnused, remark };

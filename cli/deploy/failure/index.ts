@@ -1,7 +1,7 @@
 /** Explains a failure of Terraform: its causes, and the commands to try next. */
 import * as path from "node:path";
 import { program } from "commander";
-import { allStepsOf, clusterSummaries } from "../../../client/stacks/template";
+import { allLocalProvisionersOf, clusterSummaries } from "../../../client/stacks/template";
 import { hasStack, readStack, stackFolder, stackNames } from "../../../client/stacks/stack-files";
 import { COMMAND } from "../../../client/terminal/print";
 import { naturalOrder, printable } from "../../../client/terminal/text";
@@ -94,7 +94,10 @@ export function explain(failure: TerraformFailure, failed: FailedCommand): strin
         knownCause(error, failed) ?? scriptCause(error, outputs, roles, failed) ?? otherCause(error, roles),
     ),
   );
-  if (failed.command === "deploy" && allStepsOf(failed.template).some(({ name }) => name === "clean-host")) {
+  if (
+    failed.command === "deploy" &&
+    allLocalProvisionersOf(failed.template).some(({ name }) => name === "clean-host")
+  ) {
     const { var: values, varFile } = failed.options ?? {};
     causes.push(...lossAdvice(failure, causes, commandLine([], { var: values, varFile }, "recover")));
   }

@@ -1,10 +1,10 @@
 /** Recognizes the failures that a lost or reinstalled host of your own causes. */
 import { clusterOf } from "../../../client/cluster/deployed-cluster";
 import { machineName, numberedNames } from "../../../client/cluster/machine-names";
-import { askHostKinds } from "../../../client/cluster/machines/host-kinds";
+import { queryHostKinds } from "../../../client/cluster/machines/host-kinds";
 import { ownOutputs } from "../../../client/cluster/outputs/cluster-outputs";
 import { withKeyAgents } from "../../../client/cluster/ssh/key-agent";
-import { askVolumes } from "../../../client/cluster/volumes/volume-states";
+import { queryVolumes } from "../../../client/cluster/volumes/volume-states";
 import { INSTEAD } from "../../../lib/contracts/condition-marks";
 import { outputsOf } from "../../../client/terraform/plan";
 import { TerraformFailure } from "../../../client/terraform/run-terraform";
@@ -37,10 +37,10 @@ export async function withLosses(
   planned: PlannedStack,
   signal: AbortSignal,
 ): Promise<Error> {
-  const kept = hostsOf(changesOf(planned.plan ?? {}, planned.template)).filter(
+  const remaining = hostsOf(changesOf(planned.plan ?? {}, planned.template)).filter(
     ({ action }) => action === undefined || action === "update",
   );
-  if (kept.length === 0 || signal.aborted) return failure;
+  if (remaining.length === 0 || signal.aborted) return failure;
   const outputs = outputsOf(planned.plan, "after");
   for (const output of ownOutputs(outputs)) {
     // Values that are known only after the deploy are missing.
@@ -48,15 +48,15 @@ export async function withLosses(
       continue;
     const cluster = await withKeyAgents(clusterOf(output, planned.folder, outputs));
     const hosts = [...numberedNames(cluster)].flatMap(([host, name]) =>
-      kept.some((one) => one.cluster === output.name && one.name === name) ? host : [],
+      remaining.some((one) => one.cluster === output.name && one.name === name) ? host : [],
     );
-    const blank = (await askHostKinds(cluster, hosts)).filter(({ kind }) => kind === "blank");
+    const blank = (await queryHostKinds(cluster, hosts)).filter(({ kind }) => kind === "blank");
     if (blank.length > 0)
       return new Error(
         `the stack ${planned.name} has failed, because the cluster's files are missing on ${blank.map(({ host }) => machineName(cluster, host)).join(", ")}\n\n` +
           `Next:\n  ${INSTEAD.recover}`,
       );
-    const volumes = await askVolumes(
+    const volumes = await queryVolumes(
       cluster,
       cluster.volumes?.filter(({ host }) => hosts.includes(host)),
     );

@@ -2,7 +2,7 @@ import { EXIT_CODES } from "../../../machines/protocol/exit-codes";
 import {
   commandsAfter,
   isSuccessLine,
-  type StepEvent,
+  type ProvisionerEvent,
   withEventTexts,
 } from "../../../machines/protocol/provisioner-events";
 import { COMMAND } from "../../../client/terminal/print";
@@ -18,7 +18,7 @@ interface Script {
   readonly isRemoval: boolean;
   /** Its output, with the texts of its events. */
   readonly lines: string[];
-  readonly events: StepEvent[];
+  readonly events: ProvisionerEvent[];
 }
 
 /** Number of lines that are shown from the end of a script's output. */
@@ -35,10 +35,10 @@ export function scriptOutputs(output: readonly string[]): ReadonlyMap<string, Sc
     }
     if (line.kind === "output") script?.lines.push(line.text);
     if (line.kind !== "event") continue;
-    const { text, isRoutine, step } = line.event;
+    const { text, isRoutine, step: phase } = line.event;
     script?.events.push(line.event);
     // mere progress explains no failure
-    if (text !== undefined && !(isRoutine && step !== undefined)) script?.lines.push(...text.split("\n"));
+    if (text !== undefined && !(isRoutine && phase !== undefined)) script?.lines.push(...text.split("\n"));
   }
   return scripts;
 }
@@ -61,7 +61,7 @@ export function scriptCause(
     hasSeveralClusters && role?.cluster !== undefined ? ` --cluster ${shellWord(role.cluster)}` : "";
   const { exitCode, details } = endOf(lines, detail);
   if (exitCode === EXIT_CODES.missingDownload) return { text: "a download does not exist", details: lines };
-  const step = isRemoval ? role?.delete : role?.create;
+  const phase = isRemoval ? role?.delete : role?.create;
   const isUnfit = exitCode === EXIT_CODES.unfitHost;
   return {
     names: [
@@ -73,7 +73,7 @@ export function scriptCause(
           details: [...failure.details, ...aftermath].map((line) => roles.withNames(line)),
         }
       : {
-          text: step === undefined ? "its script has failed" : `failed while ${step}`,
+          text: phase === undefined ? "its script has failed" : `failed while ${phase}`,
           details: failure && "job" in failure ? jobOutput(failure.job, events) : details,
         }),
     next: (role === undefined || isRemoval || isUnfit ? [] : commandsFor(roles, role, events)).map(
@@ -90,11 +90,11 @@ export function scriptCause(
 }
 
 /** The end of a failed job's output, without its progress, and with the consequence. */
-function jobOutput(name: string, events: readonly StepEvent[]): string[] {
+function jobOutput(name: string, events: readonly ProvisionerEvent[]): string[] {
   const consequence = `${name} has failed, so no service that waits for it was started or updated`;
   return events
-    .flatMap(({ failure, step, text }) =>
-      failure ? consequence : step === undefined ? (text?.split("\n") ?? []) : [],
+    .flatMap(({ failure, step: phase, text }) =>
+      failure ? consequence : phase === undefined ? (text?.split("\n") ?? []) : [],
     )
     .slice(-LAST_LINES);
 }
@@ -121,7 +121,11 @@ function endOf(lines: readonly string[], detail: readonly string[]): { exitCode:
   };
 }
 
-function commandsFor(roles: Roles, { kind, name, cluster }: Role, events: readonly StepEvent[]): string[] {
+function commandsFor(
+  roles: Roles,
+  { kind, name, cluster }: Role,
+  events: readonly ProvisionerEvent[],
+): string[] {
   const ofTask = commandsAfter(events, !process.env[SIMULATED_VARIABLE]);
   if (ofTask.length > 0 || kind === "service" || kind === "job") return ofTask;
   if (kind === "image" || kind === "upload") return [];

@@ -10,7 +10,7 @@ import { isForced } from "../../../client/cluster/state-copy/keep-state";
 import { withKeyAgents } from "../../../client/cluster/ssh/key-agent";
 import { onHost } from "../../../client/cluster/ssh/run";
 import { removalCommand } from "../../../client/cluster/volumes/removal-command";
-import { clusterSummaries, stepInput } from "../../../client/stacks/template";
+import { clusterSummaries, provisionerInput } from "../../../client/stacks/template";
 import { progress, warn } from "../../../client/terminal/print";
 import { TerraformFailure } from "../../../client/terraform/run-terraform";
 import type { PlannedStack, StackRunner } from "../../../client/terraform/stack-runner";
@@ -20,7 +20,7 @@ import { FORMAT } from "../../../lib/contracts/format";
 import { deployedClusters, plannedCluster } from "../deployed-clusters";
 import { type Change, changesOf, resourcesOf } from "../summary/changes";
 import type { Declaration } from "../summary/declarations";
-import { type askCluster, clustersToAsk } from "../summary/masters";
+import { type queryCluster, clustersToQuery } from "../summary/masters";
 import {
   type Belongings,
   belongingsOf,
@@ -71,17 +71,17 @@ export async function leftAtDestroy(
       );
     });
     if (tasks === undefined) continue;
-    const release = resourcesOf(planned.template).flatMap((one) =>
-      one.cluster === name ? (stepInput(one.block, "remove-volume") ?? []) : [],
+    const volumeRemovals = resourcesOf(planned.template).flatMap((one) =>
+      one.cluster === name ? (provisionerInput(one.block, "remove-volume") ?? []) : [],
     );
-    const volumes = release.some(({ isOnAws }) => !isOnAws) ? await volumeClaims(cluster) : [];
+    const volumes = volumeRemovals.some(({ isOnAws }) => !isOnAws) ? await volumeClaims(cluster) : [];
     const left = leftoversToDestroy(stack, { tasks, volumes }, isForced());
     if (left.doubtful.length > 0)
       warn(
         `${[...new Set(left.doubtful)].join(", ")} will stay: they belong to another state of a stack ${planned.name}, perhaps in a copy of the project. ` +
           "If it is this stack, destroy it again from a checkout that declares them",
       );
-    if (left.tasks.length > 0 && release.some(({ isOnAws }) => isOnAws))
+    if (left.tasks.length > 0 && volumeRemovals.some(({ isOnAws }) => isOnAws))
       warn(
         `the lost state of ${planned.name} may also have had disks and other resources on AWS, which stay. ` +
           'See "Remove a cluster whose state is lost" in docs/operations.md',
@@ -94,16 +94,16 @@ export async function leftAtDestroy(
 /** The tasks that a complete deploy must remove, although its state does not know them. Volumes stay until the stack is destroyed. */
 export async function leftAtDeploy(
   planned: PlannedStack,
-  ask: typeof askCluster,
+  query: typeof queryCluster,
   signal: AbortSignal,
 ): Promise<Removal[]> {
-  const changed = planned.plan === undefined ? [] : clustersToAsk(planned);
+  const changed = planned.plan === undefined ? [] : clustersToQuery(planned);
   const outputs = [...(await deployedClusters(planned, signal)), ...changed];
   const removals: Removal[] = [];
   for (const [name, output] of new Map(outputs.map((one) => [one.name, one]))) {
     const stack = stackOn(name, planned);
     if (stack === undefined || stack.declared.length === 0) continue;
-    const tasks = claimsIn([...((await ask(output, planned.folder))?.values() ?? [])]);
+    const tasks = claimsIn([...((await query(output, planned.folder))?.values() ?? [])]);
     const left = leftoversOf(stack, { tasks, volumes: [] }, true);
     if (left.tasks.length === 0) continue;
     const run = async () => {
@@ -152,15 +152,15 @@ async function declaredOutput(
 /** @throws Error unless a master answers */
 async function taskClaims(cluster: DeployedCluster): Promise<Claims["tasks"]> {
   const masters = mastersOf(cluster);
-  const answers = await masters.each("claims", {});
+  const responses = await masters.each("claims", {});
   // Until its next deploy, a master has a launcher that lists only the claims on installed tasks.
-  if (answers.some(({ error }) => error?.code === "bad-request"))
+  if (responses.some(({ error }) => error?.code === "bad-request"))
     return claimsIn(resultsOf(await masters.each("declarations", {})).flat());
-  if (answers.every(({ error }) => error !== undefined && error.code !== "no-launcher"))
+  if (responses.every(({ error }) => error !== undefined && error.code !== "no-launcher"))
     throw new Error(
-      answers.map(({ host, error }) => `${machineName(cluster, host)}: ${error?.message}`).join("; "),
+      responses.map(({ host, error }) => `${machineName(cluster, host)}: ${error?.message}`).join("; "),
     );
-  return resultsOf(answers).flat();
+  return resultsOf(responses).flat();
 }
 
 function claimsIn(declarations: readonly Declaration[]): Claims["tasks"] {
@@ -168,19 +168,19 @@ function claimsIn(declarations: readonly Declaration[]): Claims["tasks"] {
 }
 
 async function volumeClaims(cluster: DeployedCluster): Promise<Claims["volumes"]> {
-  const answers = [...new Set([...cluster.agents, ...cluster.masters])].map(async (host) => {
+  const responses = [...new Set([...cluster.agents, ...cluster.masters])].map(async (host) => {
     const lines = await asRoot(cluster, host, [`cat ${VOLUME_CLAIMS}/* 2>/dev/null || true`]).catch(
       ({ message }: Error) => (warn(`did not look for volumes on ${message}`), []),
     );
     return lines.map((line) => ({ ...(JSON.parse(line) as VolumeClaim), host }));
   });
-  return (await Promise.all(answers)).flat();
+  return (await Promise.all(responses)).flat();
 }
 
 async function removeAll(cluster: DeployedCluster, { owners, tasks, volumes }: Leftovers): Promise<void> {
   for (const owner of owners) {
-    const answers = await mastersOf(cluster).each("uninstall-launcher", { owner, declared: [] });
-    const failed = answers.find(({ error }) => error !== undefined && error.code !== "no-launcher");
+    const responses = await mastersOf(cluster).each("uninstall-launcher", { owner, declared: [] });
+    const failed = responses.find(({ error }) => error !== undefined && error.code !== "no-launcher");
     if (failed !== undefined)
       throw new Error(`${machineName(cluster, failed.host)}: ${failed.error?.message}; destroy again`);
   }

@@ -1,6 +1,6 @@
 /** Finds the tasks and volumes that a stack has on a cluster, and that its state does not know, as after a deploy whose state was lost. */
 import { posix } from "node:path";
-import { stepInput } from "../../../client/stacks/template";
+import { provisionerInput } from "../../../client/stacks/template";
 import { COMMAND } from "../../../client/terminal/print";
 import { printable } from "../../../client/terminal/text";
 import { type Claim, isNamesake, statesOf, type VolumeClaim } from "../../../lib/contracts/claims";
@@ -32,7 +32,7 @@ export interface Belongings {
   /** The names of its state's tasks, and the ids of its volumes' records. */
   readonly recorded: readonly string[];
   /** The names of the volumes whose data the program keeps. */
-  readonly kept: readonly string[];
+  readonly retained: readonly string[];
 }
 
 /**
@@ -43,7 +43,7 @@ export interface Belongings {
 export function belongingsOf(program: readonly Change[], changes: readonly Change[]): Belongings | undefined {
   const tasks = program.find(stopsTasks)?.block;
   const volumes = program.find(({ metadata }) => metadata.removes?.kind === "volume")?.block;
-  const owner = stepInput(tasks, "remove-task")?.owner;
+  const owner = provisionerInput(tasks, "remove-task")?.owner;
   if (owner === undefined) return undefined;
   const state = changes.filter(({ before }) => before !== undefined);
   const id = state.find(({ metadata }) => metadata.removes?.kind === "launcher")?.before?.id;
@@ -51,13 +51,13 @@ export function belongingsOf(program: readonly Change[], changes: readonly Chang
     owner: { ...owner, id: (id ?? "") as string },
     declared: Object.keys(tasks?.for_each ?? {}),
     recorded: state.flatMap((one) => stoppedBy(one) ?? inputOf(one.before).owner ?? []),
-    kept: stepInput(volumes, "remove-volume")?.kept ?? [],
+    retained: provisionerInput(volumes, "remove-volume")?.kept ?? [],
   };
 }
 
 /** @param stays whether the stack stays, so that its declared tasks are no leftovers */
 export function leftoversOf(stack: Belongings, claims: Claims, stays = false): Leftovers {
-  const { owner, declared, recorded, kept } = stack;
+  const { owner, declared, recorded, retained } = stack;
   const states = statesOf(owner, claims.tasks, declared);
   const own = claims.tasks.filter(([name, { id }]) => {
     const isKnown = recorded.includes(name) && (stays || id === owner.id);
@@ -77,7 +77,7 @@ export function leftoversOf(stack: Belongings, claims: Claims, stays = false): L
     tasks: [...new Map(own)].filter(([name]) => !isMoving(name)),
     volumes: claims.volumes
       .filter((one) => hasVolumes && isNamesake(owner, one) && !recorded.includes(one.record))
-      .map((one) => (kept.includes(posix.basename(one.folder)) ? { ...one, fate: "keep" } : one)),
+      .map((one) => (retained.includes(posix.basename(one.folder)) ? { ...one, fate: "keep" } : one)),
   };
 }
 

@@ -36,11 +36,11 @@ const RECEIVE =
  * @param stop stops services for the replacement; those do not count as stopped by hand
  */
 export async function saveRecords(cluster: DeployedCluster, stop?: () => Promise<void>): Promise<void> {
-  const before = await askRecords(cluster);
+  const before = await fetchRecords(cluster);
   await stop?.();
   if (before?.some(({ job }) => job !== undefined))
     progress("waiting for the jobs that are running, for up to 5 minutes");
-  const last = before && ((await askRecords(cluster, true)) ?? before);
+  const last = before && ((await fetchRecords(cluster, true)) ?? before);
   const earlier = readSaved(savedFile(cluster));
   if (last === undefined) return earlier === undefined ? print(LOST) : undefined;
   const stops = new Map(before?.map(({ name, pausedAt, stoppedFor }) => [name, { pausedAt, stoppedFor }]));
@@ -74,18 +74,18 @@ export async function passSavedRecords(cluster: DeployedCluster): Promise<string
  * @throws Error if a master does not take them
  */
 export async function copyRecords(cluster: DeployedCluster): Promise<string[]> {
-  return sendRecords(cluster, (await askRecords(cluster)) ?? []);
+  return sendRecords(cluster, (await fetchRecords(cluster)) ?? []);
 }
 
 /** Undefined if no master answers. It includes the records of an earlier replacement that no deploy has used yet. */
-async function askRecords(cluster: DeployedCluster, isLast?: boolean): Promise<HandOver[] | undefined> {
-  const answers = await mastersOf(cluster).each("hand-over", { isLast });
-  const asked = await Promise.all(
-    answers.map(({ host, result, error }) =>
+async function fetchRecords(cluster: DeployedCluster, isLast?: boolean): Promise<HandOver[] | undefined> {
+  const responses = await mastersOf(cluster).each("hand-over", { isLast });
+  const fetched = await Promise.all(
+    responses.map(({ host, result, error }) =>
       error?.code === "no-launcher" ? sentTo(cluster, host) : result,
     ),
   );
-  return asked.some(Boolean) ? asked.flatMap((records) => records ?? []) : undefined;
+  return fetched.some(Boolean) ? fetched.flatMap((records) => records ?? []) : undefined;
 }
 
 /** The records that a new master has received, while it has no launcher yet. Undefined if it does not answer. */

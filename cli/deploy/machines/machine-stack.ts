@@ -21,8 +21,8 @@ import {
   targetsBesideSubnets,
 } from "../../../client/cluster/machines/outdated";
 import { type OutdatedGroup, outdatedGroups } from "../../../client/cluster/machines/scaling-groups";
-import { refuseLostData } from "../kept-data";
-import { askAgents, askMasters, summarize } from "../summary";
+import { refuseLostData } from "../data-guard";
+import { previewUploads, fetchDeclarations, summarize } from "../summary";
 import { isOfTask } from "../summary/tasks";
 import { editedServices, type EditOptions, effectLines, refuseEdits } from "./other-edits";
 import { REPLACING } from "../../../lib/contracts/terraform-names";
@@ -107,13 +107,17 @@ export class MachineStack {
       if (this.lacksTasks) targets = first;
     }
     const options = { except: addresses, before, edits: this.edits };
-    await applyKeepingMachines(runner, { targets, replaced: addresses }, options);
+    await applyPreservingMachines(runner, { targets, replaced: addresses }, options);
   }
 
-  /** Deploys the tasks that `replace` has left out, if any. For `kept`, see `ApplyOptions`. */
-  public async deployTasks(kept: readonly string[]): Promise<void> {
+  /** Deploys the tasks that `replace` has left out, if any. For `handedOver`, see `ApplyOptions`. */
+  public async deployTasks(handedOver: readonly string[]): Promise<void> {
     if (this.lacksTasks)
-      await applyKeepingMachines(this.runner, { targets: this.targets }, { ...ALREADY_CHECKED, kept });
+      await applyPreservingMachines(
+        this.runner,
+        { targets: this.targets },
+        { ...ALREADY_CHECKED, handedOver },
+      );
     this.lacksTasks = false;
   }
 
@@ -125,25 +129,25 @@ export class MachineStack {
   }
 }
 
-/** Options for `applyKeepingMachines`. */
+/** Options for `applyPreservingMachines`. */
 export interface ApplyOptions {
   /** Addresses of the machines that the plan may change. */
   readonly except?: readonly string[];
   /** Whether edits of live services are refused. Their restart may lose the data in their containers. */
-  readonly keepsServices?: boolean;
+  readonly preservesServices?: boolean;
   /** Runs once the plan is accepted, so that a refused one stops no task. */
   readonly before?: () => Promise<void>;
   /** If set, other edits are checked against it, and printed. */
   readonly edits?: EditOptions;
   /** As for `effectLines`. */
-  readonly kept?: readonly string[];
+  readonly handedOver?: readonly string[];
 }
 
 /** Options for a stack that has passed `checkPlan` before services were stopped. To refuse its edits now would leave those down. */
 export const ALREADY_CHECKED: ApplyOptions = { edits: { withEdits: true } };
 
 /**
- * Refuses a plan as `applyKeepingMachines` would, for a command that applies it only in a later phase.
+ * Refuses a plan as `applyPreservingMachines` would, for a command that applies it only in a later phase.
  *
  * @param except addresses of the machines that it may change
  */
@@ -154,7 +158,7 @@ export async function checkPlan(
 ): Promise<void> {
   refuseOtherChanges(planned.plan ?? {}, except);
   if (!edits.movesData) await refuseLostData(planned);
-  refuseEdits(planned, await askMasters(planned), edits);
+  refuseEdits(planned, await fetchDeclarations(planned), edits);
 }
 
 /**
@@ -162,23 +166,27 @@ export async function checkPlan(
  *
  * @throws Error if it would change machines or remove volumes
  */
-export async function applyKeepingMachines(
+export async function applyPreservingMachines(
   runner: StackRunner,
   scope: PlanScope,
-  { except = [], keepsServices, before, edits, kept }: ApplyOptions = {},
+  { except = [], preservesServices, before, edits, handedOver }: ApplyOptions = {},
 ): Promise<void> {
   await runner.withPlan(scope, async (planned) => {
     refuseOtherChanges(planned.plan ?? {}, except);
     if (!edits?.movesData) await refuseLostData(planned);
-    const edited = keepsServices ? editedServices(planned) : [];
+    const edited = preservesServices ? editedServices(planned) : [];
     if (edited.length > 0)
       throw new Error(
         `your program would also change or remove ${edited.join(", ")}; take that change back for now, or deploy it first`,
       );
     if (edits !== undefined && planned.plan !== undefined) {
-      const answers = await askMasters(planned);
-      refuseEdits(planned, answers, edits);
-      effectLines(planned.name, summarize(planned, answers, await askAgents(planned)), kept).forEach(print);
+      const responses = await fetchDeclarations(planned);
+      refuseEdits(planned, responses, edits);
+      effectLines(
+        planned.name,
+        summarize(planned, responses, await previewUploads(planned)),
+        handedOver,
+      ).forEach(print);
     }
     await before?.();
     await applyShown(runner, planned);

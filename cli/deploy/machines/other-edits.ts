@@ -1,5 +1,5 @@
 /** A plan of `renew`, `replace` or `move-data` also has the user's undeployed edits, and these commands do not ask. */
-import { isStepType } from "../../../client/terraform/plan";
+import { isProvisionerType } from "../../../client/terraform/plan";
 import { VALUE_PREFIX } from "../../../lib/contracts/spec-record";
 import { COMMAND } from "../../../client/terminal/print";
 import type { PlannedStack } from "../../../client/terraform/stack-runner";
@@ -7,7 +7,7 @@ import { type Summary, summaryLines } from "../summary";
 import { type Change, changesOf, type Texts, triggersOf } from "../summary/changes";
 import { isRolledBack, withMasters } from "../summary/comparison";
 import { storedData } from "../summary/data";
-import type { Answers } from "../summary/declarations";
+import type { DeclarationsByCluster } from "../summary/declarations";
 import { isWiped, machinesOf } from "../summary/machines";
 import { nameList } from "../summary/name-list";
 import { hasOtherSpec, isInstalled, type Job, stoppedBy, type Tasks, tasksOf } from "../summary/tasks";
@@ -30,12 +30,12 @@ const INFRASTRUCTURE =
 /**
  * Refuses the edits in a plan that can lose data.
  *
- * @param answers from `askMasters`
+ * @param responses from `fetchDeclarations`
  * @throws Error if it deletes a store of data; without `withEdits`, also if it restarts or removes something, runs another job, or ends a rollback
  */
 export function refuseEdits(
   { name, plan = {}, template }: Pick<PlannedStack, "name" | "plan" | "template">,
-  answers: Answers,
+  responses: DeclarationsByCluster,
   { withEdits = false, intended = [] }: EditOptions,
 ): void {
   const changes = changesOf(plan, template).filter(({ planned }) => planned.deposed === undefined);
@@ -48,15 +48,15 @@ export function refuseEdits(
       `the stack ${name} would also delete ${nameList(stores)}, which only deploy may do; take that edit back for now`,
     );
   if (withEdits) return;
-  refuseEndedRollbacks({ plan, template }, answers, "--with-edits");
-  const tasks = tasksOf(changes, answers);
+  refuseEndedRollbacks({ plan, template }, responses, "--with-edits");
+  const tasks = tasksOf(changes, responses);
   const edited = [
     ...tasks.services.filter((one) => !intended.includes(one.name) && isEdited(one, tasks)),
     ...tasks.jobs.filter((one) => isEdited(one, tasks)),
     ...tasks.leaving,
     ...machines.filter((one) => isWiped(one) && !one.addresses.some((at) => /\baws_instance\./.test(at))),
     ...rest.filter(
-      ({ action, type }) => action === "destroy" && !isStepType(type) && !INFRASTRUCTURE.test(type),
+      ({ action, type }) => action === "destroy" && !isProvisionerType(type) && !INFRASTRUCTURE.test(type),
     ),
   ];
   if (edited.length === 0) return;
@@ -93,11 +93,11 @@ function hasOtherVariables(old: Change, declared: Change): boolean {
 /**
  * The lines of a summary without the command's own work on machines and volumes; none if nothing is left.
  *
- * @param kept the services and jobs whose records a new master has got. A plan only seems to start or add them
+ * @param handedOver the services and jobs whose records a new master has got. A plan only seems to start or add them
  */
-export function effectLines(stack: string, summary: Summary, kept: readonly string[] = []): string[] {
+export function effectLines(stack: string, summary: Summary, handedOver: readonly string[] = []): string[] {
   const changes = ({ name, action }: { readonly name: string; readonly action: string }) =>
-    action !== "check" && !(kept.includes(name) && (action === "start" || action === "add"));
+    action !== "check" && !(handedOver.includes(name) && (action === "start" || action === "add"));
   const lines = summaryLines(stack, {
     ...summary,
     machines: summary.machines.filter(
@@ -109,7 +109,7 @@ export function effectLines(stack: string, summary: Summary, kept: readonly stri
     jobs: summary.jobs.filter(changes),
     images: summary.images.filter(changes),
     uploads: summary.uploads.filter(changes),
-    others: summary.others.filter(({ type }) => !isStepType(type)),
+    others: summary.others.filter(({ type }) => !isProvisionerType(type)),
     data: [],
     cost: null,
     outputsChange: false,
@@ -131,19 +131,19 @@ export function editedServices({ template, plan = {} }: Pick<PlannedStack, "temp
 /**
  * A new master gets the image that the folder has now, so it would end a rollback. A rollback of a tag is a pin, which it takes over.
  *
- * @param answers from `askMasters`
+ * @param responses from `fetchDeclarations`
  * @param consent the option with which the command may end a rollback, if it has one
  * @throws Error if a plan installs a service or a job whose image from a folder is rolled back
  */
 export function refuseEndedRollbacks(
   { plan = {}, template }: Pick<PlannedStack, "plan" | "template">,
-  answers: Answers,
+  responses: DeclarationsByCluster,
   consent?: string,
 ): void {
-  const { all } = tasksOf(changesOf(plan, template), answers);
+  const { all } = tasksOf(changesOf(plan, template), responses);
   const ended = all
     .filter(isInstalled)
-    .filter(({ name, resource }) => isRolledBack(answers.get(resource.cluster)?.get(name)));
+    .filter(({ name, resource }) => isRolledBack(responses.get(resource.cluster)?.get(name)));
   if (ended.length === 0) return;
   throw new Error(
     `this command would end the rollback of ${nameList(ended.map(({ name }) => name))}, and run the version in your folder. Correct ` +

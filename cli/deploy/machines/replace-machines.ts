@@ -6,7 +6,7 @@ import { StackRunner } from "../../../client/terraform/stack-runner";
 import { carryFolders } from "../../../client/cluster/volumes/carry-folders";
 import { refuseLostBackups } from "../../../client/cluster/volumes/local-repositories";
 import { copyRecords, passSavedRecords, saveRecords } from "./hand-over";
-import { ALREADY_CHECKED, applyKeepingMachines, checkPlan, type MachineStack } from "./machine-stack";
+import { ALREADY_CHECKED, applyPreservingMachines, checkPlan, type MachineStack } from "./machine-stack";
 import { isMaster, type NamedMachine } from "../../../client/cluster/machines/outdated";
 import { recordChange } from "../../../client/cluster/releases/record";
 
@@ -44,10 +44,10 @@ export async function replaceMachines(
       stack.replace(machines, folders, losesAllMasters ? () => saveRecords(cluster, before) : before),
   });
   const handOver = losesAllMasters ? passSavedRecords : copyRecords;
-  const kept = machines.some(isMaster) ? await handOver(await project.cluster()) : [];
-  await stack.deployTasks(kept);
+  const handedOver = machines.some(isMaster) ? await handOver(await project.cluster()) : [];
+  await stack.deployTasks(handedOver);
   await recordChange(await project.cluster(), { action: "replace", detail: tags.join(" ") });
-  for (const other of services) await applyKeepingMachines(other, {}, { ...ALREADY_CHECKED, kept });
+  for (const other of services) await applyPreservingMachines(other, {}, { ...ALREADY_CHECKED, handedOver });
 }
 
 /** Whether the masters of a cluster are agents too. */

@@ -1,6 +1,6 @@
 /** A deploy of an application also removes the services and jobs that have left it. */
 import { type Change, triggersOf } from "../summary/changes";
-import type { Answers } from "../summary/declarations";
+import type { DeclarationsByCluster } from "../summary/declarations";
 import type { Job, Leaving, Tasks } from "../summary/tasks";
 
 /** The part of a plan's removals that belongs to some applications. */
@@ -13,16 +13,16 @@ export interface Removals {
 /** Each resource of a service, a job, an upload or an image has one of these triggers. */
 const TRIGGERS = ["generation", "version", "settled", "image"];
 
-/** @param answers after a failed deploy, only the masters may know the application of a task that has left the code */
+/** @param responses after a failed deploy, only the masters may know the application of a task that has left the code */
 export function removalsOf(
   applications: readonly string[],
   changes: readonly Change[],
   tasks: Tasks,
-  answers: Answers,
+  responses: DeclarationsByCluster,
 ): Removals {
   const isNamed = ({ spec }: Pick<Leaving, "spec">) => applications.includes(spec?.application ?? "");
   const leaving = tasks.leaving.filter((one) =>
-    isNamed(answers.get(one.teardown.cluster)?.get(one.name) ?? one),
+    isNamed(responses.get(one.teardown.cluster)?.get(one.name) ?? one),
   );
   const own = tasks.all.filter(isNamed);
   const others = tasks.all.filter((task) => !own.includes(task));

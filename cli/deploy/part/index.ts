@@ -4,16 +4,16 @@ import { ALL_STACKS } from "../../../lib/contracts/exposure-text";
 import { plural } from "../../../lib/contracts/plural";
 import type { Plan } from "../../../client/terraform/plan";
 import type { PlannedStack, StackRunner } from "../../../client/terraform/stack-runner";
-import { refuseLostData } from "../kept-data";
-import { askMasters, type DeployPlan, summarize, type Summary } from "../summary";
+import { refuseLostData } from "../data-guard";
+import { fetchDeclarations, type DeployPlan, summarize, type Summary } from "../summary";
 import { type Change, changesOf } from "../summary/changes";
-import type { Answers } from "../summary/declarations";
+import type { DeclarationsByCluster } from "../summary/declarations";
 import { nameList } from "../summary/name-list";
 import type { Item } from "../summary/summary";
 import { addressesOf, changedTriggers, type Job, type Tasks } from "../summary/tasks";
 import { removalsOf } from "./applications";
 import { blockOf } from "./dependencies";
-import { addLastSteps } from "./last-steps";
+import { addHealthWaits } from "./health-waits";
 import { stackPart } from "./stack-part";
 import { isIdle, oldVersionNotes, uploadNotes, uploadsUnder, withoutStarts } from "./unstarted";
 
@@ -28,7 +28,7 @@ export interface Whole {
   /** The applications of which all members are included. */
   readonly applications?: readonly string[];
   /** From the masters, if they have been asked. */
-  readonly answers?: Answers;
+  readonly answers?: DeclarationsByCluster;
   /** False for `--no-start`. */
   readonly starts?: boolean;
 }
@@ -47,17 +47,17 @@ export async function planUnstarted(
   if (planned.plan === undefined) return planned;
   const onlyCreates = changes.every(({ action = "create" }) => action === "create");
   if (tasks.all.length === 0 && onlyCreates) return planned;
-  const answers = await askMasters(planned);
+  const answers = await fetchDeclarations(planned);
   const live = tasks.all.filter((one) => !isIdle(one, tasks, answers));
   const included = whole.included
     .filter((one) => !live.includes(one))
     .map((one) => ({ ...one, run: undefined }));
-  const held = uploadsUnder(live, planned.template, changes);
-  const template = withoutStarts(planned.template, included, held);
+  const suspended = uploadsUnder(live, planned.template, changes);
+  const template = withoutStarts(planned.template, included, suspended);
   const idle = { planned: { ...planned, template }, changes, tasks, included, answers, starts: false };
   const part = await planPart(runner, idle, [], signal);
   const outdated = whole.included.filter((one) => live.includes(one) && part.pending?.includes(one.name));
-  return { ...part, notes: [...(part.notes ?? []), ...uploadNotes(held), ...oldVersionNotes(outdated)] };
+  return { ...part, notes: [...(part.notes ?? []), ...uploadNotes(suspended), ...oldVersionNotes(outdated)] };
 }
 
 /**
@@ -74,7 +74,7 @@ export async function planPart(
   const isIncluded = (task: string, cluster: string | undefined) =>
     included.some(({ name, resource }) => name === task && resource.cluster === cluster);
   const warnings = await refuseLostData(planned, isIncluded);
-  const answers = whole.answers ?? (await askMasters(planned));
+  const answers = whole.answers ?? (await fetchDeclarations(planned));
   const summary = summarize(planned, answers);
   const { leaving, orphans } = removalsOf(applications, changes, tasks, answers);
   const isOwn = (item: Item) =>
@@ -92,8 +92,8 @@ export async function planPart(
     starts,
   );
   const harm = harmOf(summary, tasks.all, new Set(targets));
-  if (harm !== undefined) throw refusal(whole, harm);
-  const last = starts ? addLastSteps({ template, targets }, changes, included, replaced) : [];
+  if (harm !== undefined) throw partRefusal(whole, harm);
+  const last = starts ? addHealthWaits({ template, targets }, changes, included, replaced) : [];
   const scope = {
     targets: [...targets, ...last, ...orphans],
     replaced: replaced.filter((address) => needed.has(address)),
@@ -130,7 +130,7 @@ function exposureOf(all: Summary["exposure"], isOwn: (item: Item) => boolean, pe
   };
 }
 
-function refusal({ planned, included, starts = true }: Whole, harm: string): Error {
+function partRefusal({ planned, included, starts = true }: Whole, harm: string): Error {
   const fact = starts
     ? `${nameList(included.map(({ name }) => name))} cannot be deployed alone`
     : "--no-start is not possible";
@@ -139,10 +139,10 @@ function refusal({ planned, included, starts = true }: Whole, harm: string): Err
 
 /** A plan with targets lacks the outputs that it does not write. The summary finds the machines in those. */
 function withAllOutputs(part: Plan, whole: Plan = {}): Plan {
-  const kept = Object.entries(whole.output_changes ?? {}).map(
+  const preserved = Object.entries(whole.output_changes ?? {}).map(
     ([name, { before }]) => [name, { actions: ["no-op"], before, after: before }] as const,
   );
-  return { ...part, output_changes: { ...Object.fromEntries(kept), ...part.output_changes } };
+  return { ...part, output_changes: { ...Object.fromEntries(preserved), ...part.output_changes } };
 }
 
 /** The change among the targets that concerns all services. */

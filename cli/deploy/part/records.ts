@@ -2,7 +2,7 @@
 import { RECORD_KEY, recordedServices, recordText } from "../../../lib/contracts/data-losses";
 import {
   type Block,
-  changeSteps,
+  changeProvisioners,
   allResourcesOf,
   metadataOf,
   type Template,
@@ -46,7 +46,7 @@ export function limitDataRecord(
   ]);
   block.input = { ...(block.input as Block), [RECORD_KEY]: text };
   manifest.triggers_replace = { ...(manifest.triggers_replace as Block), hash: sha256(text) };
-  changeSteps(manifest, ["check-manifest"], () => ({ only: names }));
+  changeProvisioners(manifest, ["check-manifest"], () => ({ only: names }));
 }
 
 /** Keeps the entries of all other tasks in the record of exposure, so that a later plan still shows their changes. */

@@ -11,11 +11,11 @@ import type { BuiltImage, AmendmentEntry } from "../../../lib/contracts/resource
 import {
   allResourcesOf,
   type Block,
-  changeSteps,
+  changeProvisioners,
   listOf,
   metadataOf,
   provisionersIn,
-  stepInput,
+  provisionerInput,
   type Template,
 } from "../../../client/stacks/template";
 import { type Change, triggersOf } from "../summary/changes";
@@ -114,12 +114,12 @@ export function stackPart(
     else limitTeardown(block, change, names);
   }
   // The gates depend on the whole stack, and would bring along the variables of other applications.
-  const kept = (addresses: unknown) => listOf(addresses).filter((one) => blocks.has(String(one)));
+  const remaining = (addresses: unknown) => listOf(addresses).filter((one) => blocks.has(String(one)));
   for (const [address, block] of blocks) {
     if (!metadata.get(address)?.isGuard) continue;
     const lifecycle = (block.lifecycle ?? {}) as Record<string, unknown>;
-    block.depends_on &&= kept(block.depends_on);
-    lifecycle.replace_triggered_by &&= kept(lifecycle.replace_triggered_by);
+    block.depends_on &&= remaining(block.depends_on);
+    lifecycle.replace_triggered_by &&= remaining(lifecycle.replace_triggered_by);
   }
 
   const { needed, held } = scopeOf(template, changes, { own, others, hasPending, starts });
@@ -127,7 +127,7 @@ export function stackPart(
     for (const record of changes.filter((one) => one.metadata.exposes))
       limitExposure(blocks.get(record.address) ?? {}, record, included);
   const launchers = [...needed].filter((address) => metadata.get(address)?.amendments !== undefined);
-  keepOutputs(template, launchers);
+  preserveOutputs(template, launchers);
   // With the unchanged resources, because Terraform only writes an output if all that it reads is a target.
   return { template, needed, targets: [...blocks.keys()].filter((address) => !held.has(address)) };
 }
@@ -165,7 +165,7 @@ function scopeOf(
 }
 
 /** Terraform leaves out an output that reads no target, such as the addresses of hosts of your own. Commands need ours. */
-function keepOutputs(template: Template, targets: readonly string[]): void {
+function preserveOutputs(template: Template, targets: readonly string[]): void {
   for (const [name, output] of Object.entries<Block>(template.output ?? {}))
     if (name.startsWith("mesos_"))
       Object.assign(output, { depends_on: [...listOf(output.depends_on), ...targets] });
@@ -173,8 +173,8 @@ function keepOutputs(template: Template, targets: readonly string[]): void {
 
 function markAsPartial(block: Block): void {
   // It lacks the last provisioner, which would stop a renamed service.
-  changeSteps(block, ["remove-task"], () => ({ declared: undefined }));
-  changeSteps(
+  changeProvisioners(block, ["remove-task"], () => ({ declared: undefined }));
+  changeProvisioners(
     block,
     ["install-service", "run-job", "end-update"],
     ({ application }) =>
@@ -192,8 +192,10 @@ function limitAmendments(
   names: string[],
 ): void {
   // The amendments of tasks that share a volume with these, or restart them, must change together.
-  const kept = all.filter(({ task, related }) => [task, ...related].some((name) => names.includes(name)));
-  const content = kept.map(({ line }) => line).join("") || "\n";
+  const remaining = all.filter(({ task, related }) =>
+    [task, ...related].some((name) => names.includes(name)),
+  );
+  const content = remaining.map(({ line }) => line).join("") || "\n";
   for (const file of provisionersIn(block, "file"))
     if (String(file.destination).endsWith(AMENDMENTS_FILE)) Object.assign(file, { content });
   if (changedTriggers(change).includes("amendments") || change.isTainted)
@@ -211,15 +213,15 @@ function limitTeardown(block: Block, change: Change, names: readonly string[]): 
 /** Makes a removal wait only for the builds of these images. */
 function limitBuilds(teardown: Block, images: readonly BuiltImage[]): void {
   const isNeeded = ({ files }: ImageBuild) => images.some(({ build }) => build?.files === files);
-  changeSteps(teardown, ["try-builds"], ({ builds }) => ({ builds: builds.filter(isNeeded) }));
+  changeProvisioners(teardown, ["try-builds"], ({ builds }) => ({ builds: builds.filter(isNeeded) }));
 }
 
 /** Leaves the aliases of other applications as the masters have them. Another trigger makes the next deploy declare the rest. */
 function limitAliases(block: Block, included: readonly Job[]): void {
-  const own = Object.entries(stepInput(block, "declare-aliases")?.aliases ?? {}).filter(([name]) =>
+  const own = Object.entries(provisionerInput(block, "declare-aliases")?.aliases ?? {}).filter(([name]) =>
     included.some(({ spec }) => spec.application === name),
   );
   const aliases = Object.fromEntries(own);
-  changeSteps(block, ["declare-aliases"], () => ({ aliases }));
+  changeProvisioners(block, ["declare-aliases"], () => ({ aliases }));
   Object.assign(block.triggers as Block, { aliases: sha256(JSON.stringify(aliases)) });
 }

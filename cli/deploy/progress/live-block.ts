@@ -60,8 +60,8 @@ export class LiveBlock implements View {
     const nameWidth = Math.min(Math.max(...shown.map(({ name }) => name.length)), Math.ceil(width / 2));
     const timeWidth = Math.max(4, ...times.map(({ length }) => length));
     const lines = shown.map(
-      ({ name, step }, index) =>
-        `  ${cut(name, nameWidth).padEnd(nameWidth)}  ${times[index]?.padStart(timeWidth)}  ${step}`,
+      ({ name, phase }, index) =>
+        `  ${cut(name, nameWidth).padEnd(nameWidth)}  ${times[index]?.padStart(timeWidth)}  ${phase}`,
     );
     return [...lines, ...(hidden.size > 0 ? [`  ${rest([...hidden])}`] : [])].map((line) => cut(line, width));
   }

@@ -17,7 +17,7 @@ export class PlainLines implements View {
   ) {}
 
   public changed(row: Row): void {
-    this.tell(`${row.name}: ${row.step}${row.state === "done" ? ` after ${timeOf(row, this.now())}` : ""}`);
+    this.tell(`${row.name}: ${row.phase}${row.state === "done" ? ` after ${timeOf(row, this.now())}` : ""}`);
   }
 
   public tell(message: string): void {
@@ -28,7 +28,7 @@ export class PlainLines implements View {
   public tick(rows: readonly Row[]): void {
     if (this.now() - this.printedAt < SILENCE_SEC) return;
     const active = rows.filter(({ state }) => state === "active");
-    const named = active.slice(0, NAMED).map(({ name, step }) => `${name} (${step})`);
+    const named = active.slice(0, NAMED).map(({ name, phase }) => `${name} (${phase})`);
     const more = active.length > NAMED ? ` and ${active.length - NAMED} more` : "";
     this.tell(`still waiting for ${named.join(", ") || "Terraform"}${more}`);
   }

@@ -11,7 +11,7 @@ import { hasStack, readStack, stackFolder } from "../../../client/stacks/stack-f
 import type { Template } from "../../../client/stacks/template";
 import { print, progress } from "../../../client/terminal/print";
 import { printable } from "../../../client/terminal/text";
-import { stepEventIn } from "../../../client/terraform/apply-line";
+import { provisionerEventIn } from "../../../client/terraform/apply-line";
 import { jsonIn, runTerraform } from "../../../client/terraform/run-terraform";
 import type { Session } from "../session";
 import { checkUrls } from "../url-check";
@@ -65,7 +65,7 @@ export class Results {
 
   /** Takes a line of the output of an apply. */
   public readonly hear = (line: string): void => {
-    const lacking = stepEventIn(line)?.uncertified;
+    const lacking = provisionerEventIn(line)?.uncertified;
     if (lacking !== undefined) this.uncertified.set(lacking.host, lacking.reason);
   };
 

@@ -1,14 +1,14 @@
 /** Finds the machine, service, job or image to which a resource belongs, by the ids of the library's constructs. */
 import { CLUSTER_TAG } from "../../../lib/contracts/aws-tags";
-import type { StepName } from "../../../lib/contracts/provisioner-inputs";
+import type { ProvisionerName } from "../../../lib/contracts/provisioner-inputs";
 import {
   allResourcesOf,
   type Block,
   clusterSummaries,
   constructPaths,
   listOf,
-  stepInput,
-  stepsIn,
+  provisionerInput,
+  localProvisionersIn,
   type Template,
 } from "../../../client/stacks/template";
 import { ownOutputs } from "../../../client/cluster/outputs/cluster-outputs";
@@ -24,7 +24,7 @@ import {
 export const KINDS = ["master", "agent", "cluster", "image", "upload", "service", "job"] as const;
 
 /** The part that a resource has in a deploy. */
-export interface Role extends Steps {
+export interface Role extends Phases {
   readonly kind: (typeof KINDS)[number];
   /** The name that other commands use: `agent-1`, `front-end`. */
   readonly name: string;
@@ -35,7 +35,7 @@ export interface Role extends Steps {
 }
 
 /** The phase to show while a resource is created, changed or deleted. An action without a phase takes no time. */
-interface Steps {
+interface Phases {
   readonly create?: string;
   readonly update?: string;
   readonly delete?: string;
@@ -43,7 +43,7 @@ interface Steps {
   readonly removes?: boolean;
 }
 
-const INSTANCE: Steps = {
+const INSTANCE: Phases = {
   create: "starting the machine",
   update: "changing the machine",
   delete: "terminating the machine",
@@ -51,7 +51,7 @@ const INSTANCE: Steps = {
 };
 
 /** Resources of machines, by their path below the cluster with their key. The first group identifies the machine. */
-const MACHINE_PARTS: readonly (readonly [RegExp, Steps])[] = [
+const MACHINE_PARTS: readonly (readonly [RegExp, Phases])[] = [
   [/^Masters\/(Master\d+)\/Machine\/Resource$/, INSTANCE],
   [/^(?:Default\/)?(\w+\/Agent\d+)\/Resource$/, INSTANCE],
   [/^([^/]+)\/Node$/, { create: "setting up the host" }],
@@ -72,7 +72,7 @@ const MACHINE_PARTS: readonly (readonly [RegExp, Steps])[] = [
 ];
 
 /** Resources of services and jobs, by their last provisioner. */
-const TASK_STEPS: Readonly<Partial<Record<StepName, Omit<Role, "name">>>> = {
+const TASK_PROVISIONERS: Readonly<Partial<Record<ProvisionerName, Omit<Role, "name">>>> = {
   "install-service": { kind: "service", create: "starting" },
   "install-job": { kind: "job", create: "installing the job" },
   "check-backup": { kind: "job", create: "checking the backup" },
@@ -218,8 +218,8 @@ function mastersAmongAgents(template: Template, paths: ReadonlyMap<string, strin
 }
 
 function scriptRole(block: Block): Role | undefined {
-  for (const { name: step, input } of stepsIn(block)) {
-    const role = TASK_STEPS[step];
+  for (const { name: provisioner, input } of localProvisionersIn(block)) {
+    const role = TASK_PROVISIONERS[provisioner];
     if (role === undefined || !("name" in input)) continue;
     const unstarted = "staysStopped" in input && {
       create: "installing",
@@ -227,9 +227,9 @@ function scriptRole(block: Block): Role | undefined {
     };
     return { ...role, name: input.name, ...unstarted };
   }
-  if (stepInput(block, "upload-files")?.verb === "upload")
+  if (provisionerInput(block, "upload-files")?.verb === "upload")
     return { kind: "upload", name: String((block.triggers as Block).upload), create: "uploading" };
-  const image = stepInput(block, "deploy-image")?.build.name;
+  const image = provisionerInput(block, "deploy-image")?.build.name;
   return image === undefined ? undefined : { kind: "image", name: image, create: "preparing the image" };
 }
 
@@ -246,9 +246,9 @@ function partRole(path: string, hasHosts: boolean): Role | undefined {
     return { kind: "cluster", name: "cluster" };
   const service = /^Launcher\/Teardown\/Services\["(.+)"\]$/.exec(path)?.[1];
   if (service !== undefined) return { kind: "service", name: service, delete: "stopping", removes: true };
-  for (const [pattern, steps] of MACHINE_PARTS) {
+  for (const [pattern, phases] of MACHINE_PARTS) {
     const id = pattern.exec(path)?.[1];
-    if (id !== undefined) return { ...machine(id, hasHosts), ...steps };
+    if (id !== undefined) return { ...machine(id, hasHosts), ...phases };
   }
   return undefined;
 }

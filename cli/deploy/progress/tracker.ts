@@ -1,4 +1,4 @@
-import { isSuccessLine, type StepEvent } from "../../../machines/protocol/provisioner-events";
+import { isSuccessLine, type ProvisionerEvent } from "../../../machines/protocol/provisioner-events";
 import { naturalOrder, printable } from "../../../client/terminal/text";
 import type { ResourceChange, Values } from "../../../client/terraform/plan";
 import type { PlannedStack } from "../../../client/terraform/stack-runner";
@@ -13,7 +13,7 @@ import { PASSIVE_TRIGGERS } from "../../../lib/contracts/spec-record";
 export interface Row {
   readonly name: string;
   state: "waiting" | "active" | "done" | "failed";
-  step: string;
+  phase: string;
   /** When its first phase began, and its last one ended, in seconds since the start. */
   began?: number;
   ended?: number;
@@ -50,7 +50,7 @@ interface Subject {
 /** An action of the plan. */
 interface Work {
   readonly subject: Subject;
-  readonly step: string;
+  readonly phase: string;
 }
 
 const RESULTS = {
@@ -88,7 +88,7 @@ export class Tracker {
       const role =
         found && moving.has(address)
           ? { ...found, delete: "leaving this stack" }
-          : withLiveStep(found, change);
+          : withLivePhase(found, change);
       for (const action of change.actions) if (action in VERBS) this.add(address, action as Action, role);
     }
     const rank = ({ role }: Subject) => (role === undefined ? KINDS.length : KINDS.indexOf(role.kind));
@@ -98,9 +98,9 @@ export class Tracker {
   }
 
   private add(address: string, action: Action, role: Role | undefined): void {
-    const step = role?.[action];
+    const phase = role?.[action];
     // An action without a phase takes no time. The old objects of a resource count once.
-    if ((role !== undefined && step === undefined) || this.work.has(`${action} ${address}`)) return;
+    if ((role !== undefined && phase === undefined) || this.work.has(`${action} ${address}`)) return;
     const subject = this.subjectOf(role);
     // The result of a job's run wins over that of its installation, in any order.
     const earlier = role?.kind === "job" && subject.result;
@@ -110,7 +110,7 @@ export class Tracker {
     subject.left = ++subject.total;
     this.work.set(`${action} ${address}`, {
       subject,
-      step: step ?? `${VERBS[action]} ${this.roles.pathOf(address)}`,
+      phase: phase ?? `${VERBS[action]} ${this.roles.pathOf(address)}`,
     });
   }
 
@@ -121,7 +121,7 @@ export class Tracker {
         ? "other resources"
         : `${cluster}${role.kind === "image" ? "image " : ""}${role.name}`;
     const key = `${role?.kind} ${name}`;
-    const row: Row = { name: printable(name), state: "waiting", step: "waiting" };
+    const row: Row = { name: printable(name), state: "waiting", phase: "waiting" };
     if (!this.subjects.has(key))
       this.subjects.set(key, { row, role, result: "", total: 0, left: 0, active: new Map() });
     return this.subjects.get(key) as Subject;
@@ -136,8 +136,8 @@ export class Tracker {
     if (line.kind === "output") return this.read(address, scriptEvent(line.text));
     if (line.kind === "begun") return this.begin(address, line.action);
     if (work === undefined || line.kind === "note") return;
-    const { subject, step } = work;
-    if (line.kind === "script") subject.active.set(address, step);
+    const { subject, phase } = work;
+    if (line.kind === "script") subject.active.set(address, phase);
     else {
       this.running.delete(address);
       subject.active.delete(address);
@@ -150,24 +150,24 @@ export class Tracker {
     const work = this.work.get(`${action} ${address}`);
     if (work === undefined) return;
     this.work.delete(`${action} ${address}`);
-    const { subject, step } = work;
+    const { subject, phase } = work;
     const { row, active } = subject;
     this.running.set(address, work);
     subject.heardAt = this.now();
     row.began ??= subject.heardAt;
-    active.set(address, step);
+    active.set(address, phase);
     this.update(subject);
   }
 
-  private read(address: string, { text, isRoutine, step, failure, result }: StepEvent): void {
+  private read(address: string, { text, isRoutine, step: phase, failure, result }: ProvisionerEvent): void {
     const { subject } = this.running.get(address) ?? {};
     const message = isRoutine ? undefined : text && this.roles.withNames(text);
     if (subject !== undefined && result !== undefined) subject.result = result;
     if (message !== undefined)
       this.tell(address, subject?.role === undefined ? undefined : subject.row.name, message);
-    if (subject?.role === undefined || step === undefined) return;
+    if (subject?.role === undefined || phase === undefined) return;
     if (failure !== undefined) subject.row.state = "failed";
-    subject.active.set(address, step);
+    subject.active.set(address, phase);
     this.update(subject, message !== undefined);
   }
 
@@ -182,14 +182,14 @@ export class Tracker {
 
   /** @param isTold whether a message has reported the change */
   private update({ row, role, result, total, left, active }: Subject, isTold = false): void {
-    const { step: before } = row;
-    const [step] = active.values();
-    if (row.state !== "failed") row.state = left === 0 ? "done" : step === undefined ? "waiting" : "active";
+    const { phase: before } = row;
+    const [phase] = active.values();
+    if (row.state !== "failed") row.state = left === 0 ? "done" : phase === undefined ? "waiting" : "active";
     if (left === 0 || row.state === "failed") row.ended = this.now();
     if (role === undefined)
-      row.step = printable(`${total - left} of ${total} done${step === undefined ? "" : `, ${step}`}`);
-    else row.step = left === 0 ? result || RESULTS[role.kind] : (step ?? "waiting");
-    const isNews = role === undefined ? left === 0 : row.state !== "waiting" && row.step !== before;
+      row.phase = printable(`${total - left} of ${total} done${phase === undefined ? "" : `, ${phase}`}`);
+    else row.phase = left === 0 ? result || RESULTS[role.kind] : (phase ?? "waiting");
+    const isNews = role === undefined ? left === 0 : row.state !== "waiting" && row.phase !== before;
     if (isNews && !isTold) this.listener.changed?.(row);
   }
 
@@ -197,21 +197,21 @@ export class Tracker {
   public end(outcome: Outcome): void {
     for (const { row, role, result, total, left, active, heardAt } of this.subjects.values()) {
       if (row.state === "done" || row.state === "failed") continue;
-      const [step] = active.values();
-      const hasFailed = step !== undefined && outcome === "failed";
+      const [phase] = active.values();
+      const hasFailed = phase !== undefined && outcome === "failed";
       row.state = outcome === "done" ? "done" : hasFailed ? "failed" : "waiting";
       if (role === undefined)
-        row.step = `${outcome === "done" ? total : total - left} of ${total} done${hasFailed ? ", failed" : ""}`;
-      else if (outcome === "done") row.step = result || RESULTS[role.kind];
-      else if (step !== undefined) row.step = `${outcome} while ${step}`;
-      else row.step = row.began === undefined ? "not started" : "not finished";
+        row.phase = `${outcome === "done" ? total : total - left} of ${total} done${hasFailed ? ", failed" : ""}`;
+      else if (outcome === "done") row.phase = result || RESULTS[role.kind];
+      else if (phase !== undefined) row.phase = `${outcome} while ${phase}`;
+      else row.phase = row.began === undefined ? "not started" : "not finished";
       row.ended = outcome === "failed" ? heardAt : this.now();
     }
   }
 }
 
 /** The event for a line that is none. One that is not known is a message, so that no warning is lost. */
-export function scriptEvent(text: string): StepEvent {
+export function scriptEvent(text: string): ProvisionerEvent {
   // Our scripts reload systemd when that is needed. Newer versions of systemctl also print this after each `enable --no-reload`.
   return text.trim() === "" ||
     isSuccessLine(text) ||
@@ -221,7 +221,7 @@ export function scriptEvent(text: string): StepEvent {
 }
 
 /** A service keeps running if only its masters or the cluster's `repair` have changed, so its phase is not "starting". */
-function withLiveStep(role: Role | undefined, change: ResourceChange["change"]): Role | undefined {
+function withLivePhase(role: Role | undefined, change: ResourceChange["change"]): Role | undefined {
   if (role?.kind !== "service" || role.create === undefined || !change.before) return role;
   const [before = {}, after = {}, unknown = {}] = [change.before, change.after, change.after_unknown].map(
     (values) => (values as { triggers?: Values } | undefined)?.triggers ?? {},

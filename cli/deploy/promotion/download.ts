@@ -13,8 +13,8 @@ import { shellWord } from "../../../lib/contracts/shell-word";
  * @throws Error if no master has it, or the download fails
  */
 export async function downloadImage(cluster: DeployedCluster, image: string, folder: string): Promise<void> {
-  const answers = await mastersOf(cluster).each("locate-image", { image });
-  const { host = "", result } = answers.find((one) => one.result) ?? {};
+  const responses = await mastersOf(cluster).each("locate-image", { image });
+  const { host = "", result } = responses.find((one) => one.result) ?? {};
   if (!result) throw new Error(`no master that answers has ${path.basename(image)} any more`);
   fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
   const files = [...new Set(result.layers)];

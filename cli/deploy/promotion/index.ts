@@ -4,7 +4,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { clusterOf } from "../../../client/cluster/deployed-cluster";
 import { scopeOn } from "../../../client/cluster/environment-scope";
-import { askDigests } from "../../../client/cluster/image-versions";
+import { queryDigests } from "../../../client/cluster/image-versions";
 import { shortDigest } from "../../../client/cluster/pins";
 import { withKeyAgents } from "../../../client/cluster/ssh/key-agent";
 import type { LoginOptions } from "../../../client/cluster/state-copy/declared-clusters";
@@ -133,7 +133,7 @@ async function storedDigests(planned: PlannedStack, signal: AbortSignal) {
   const all = new Map<string | undefined, ReadonlyMap<string, string>>();
   for (const output of await deployedClusters(planned, signal)) {
     const cluster = await withKeyAgents(clusterOf(output, planned.folder));
-    all.set(output.name, await askDigests(cluster).catch(() => new Map<string, string>()));
+    all.set(output.name, await queryDigests(cluster).catch(() => new Map<string, string>()));
   }
   return all;
 }

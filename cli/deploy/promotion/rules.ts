@@ -72,8 +72,8 @@ export function testedImage(
       `the masters of ${sides.name} do not have version ${tag} of ${name}. Images in Amazon ECR cannot be promoted; ` +
         `for others, run deploy ${sides.name} --repair, and test again`,
     );
-  const mayKeepOwn = productionTag !== undefined && !isNeeded;
-  if (stored !== undefined && stored !== digest && !mayKeepOwn)
+  const mayPreserveOwn = productionTag !== undefined && !isNeeded;
+  if (stored !== undefined && stored !== digest && !mayPreserveOwn)
     throw new Error(
       `version ${tag} of ${name} was built twice: it is ${shortDigest(digest)} in ${sides.name}, and ${shortDigest(stored)} here. ` +
         `A version never changes its image, so make a new one: change a file or the image's 'version', and deploy ${sides.name}`,

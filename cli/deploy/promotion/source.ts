@@ -1,9 +1,9 @@
 /** Finds out what the environment of `--from` runs. */
 import { provideState } from "../../../client/cluster/state-copy/current-states";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
-import { askImages, type FolderImage } from "../../../client/cluster/image-versions";
+import { queryImages, type FolderImage } from "../../../client/cluster/image-versions";
 import { locateCluster, locateStack } from "../../../client/cluster/locate-cluster";
-import { askPins } from "../../../client/cluster/pins";
+import { queryPins } from "../../../client/cluster/pins";
 import { withKeyAgents } from "../../../client/cluster/ssh/key-agent";
 import type { LoginOptions } from "../../../client/cluster/state-copy/declared-clusters";
 import { hasOtherManifest } from "../../../client/stacks/current-stacks";
@@ -64,6 +64,6 @@ async function clusterOfOther(
 }
 
 async function sourceOn(cluster: DeployedCluster, name: string): Promise<Source | undefined> {
-  const [images, pins] = await Promise.all([askImages(cluster), askPins(cluster)]);
+  const [images, pins] = await Promise.all([queryImages(cluster), queryPins(cluster)]);
   return images.length + pins.length === 0 ? undefined : { name, cluster, images, pins };
 }

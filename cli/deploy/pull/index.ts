@@ -1,7 +1,7 @@
 /** `--pull`: finds the services and jobs whose tags have other digests in their registries. It changes nothing. */
 import { clusterOf, type DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import type { ClusterOutput } from "../../../client/cluster/outputs/cluster-outputs";
-import { askPins } from "../../../client/cluster/pins";
+import { queryPins } from "../../../client/cluster/pins";
 import { withKeyAgents } from "../../../client/cluster/ssh/key-agent";
 import { plural } from "../../../lib/contracts/plural";
 import { progress } from "../../../client/terminal/print";
@@ -13,7 +13,7 @@ import type { Session } from "../session";
 import type { Job, Tasks } from "../summary/tasks";
 import { type Followers, followersOf, followingJobs } from "./followers";
 import { newDigests, type Pulled, taggedTasks } from "./new-digests";
-import { askRegistries } from "./registries";
+import { queryRegistries } from "./registries";
 
 /**
  * Finds the pulls of a stack, for each cluster on which it is deployed.
@@ -38,7 +38,7 @@ export async function findPulls(
     const isHere = ({ resource }: Job) => resource.cluster === output.name;
     if (!named.some(isHere)) continue;
     const cluster = await withKeyAgents(await withAgents(session, output, planned));
-    const pins = await askPins(cluster);
+    const pins = await queryPins(cluster);
     const own = taggedTasks(named.filter(isHere), pins);
     const tags = new Set(own.map(({ tag }) => tag));
     if (tags.size > 0 && promotion === undefined)
@@ -48,7 +48,7 @@ export async function findPulls(
       promotion?.digests(planned, tagged) ??
       newDigests(
         tagged,
-        await askRegistries(cluster, [...tags], signal),
+        await queryRegistries(cluster, [...tags], signal),
         Boolean(process.env[SIMULATED_VARIABLE]),
       );
     const names = pulled.pulls.map(({ name }) => name);

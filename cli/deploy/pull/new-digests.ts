@@ -51,16 +51,16 @@ export function newDigests(
   const problems: string[] = [];
   for (const { task, tag, listed } of tagged) {
     const { name, resource } = task;
-    const answer: Found = found.get(tag) ?? { problem: "its registry was not asked" };
-    if (answer.digest === undefined) {
-      if (listed === undefined || answer.isOldestFormat)
-        pulled.notes.push(`${name} is not pulled: ${answer.problem}`);
+    const response: Found = found.get(tag) ?? { problem: "its registry was not asked" };
+    if (response.digest === undefined) {
+      if (listed === undefined || response.isOldestFormat)
+        pulled.notes.push(`${name} is not pulled: ${response.problem}`);
       else if (isSimulated && listed.digest === undefined)
         pulled.notes.push(`${name} is not pulled: this simulation has no registry with its image`);
-      else problems.push(`  ${name}: ${answer.problem}`);
+      else problems.push(`  ${name}: ${response.problem}`);
       continue;
     }
-    const { digest } = answer;
+    const { digest } = response;
     const known = [listed?.digest ?? [], listed?.running ?? []].flat();
     const from = known.find((one) => one !== digest);
     if (known.length > 0 && from === undefined) continue;

@@ -1,5 +1,5 @@
 /** Asks registries for the digests of tags. An agent does that, because it has the logins and the network with which it will pull. */
-import { ASK_REGISTRIES, type Found, type TagAnswer } from "../../../lib/contracts/image-manifest";
+import { ASK_REGISTRIES, type Found, type TagResponse } from "../../../lib/contracts/image-manifest";
 import { DOCKER_HUB, parseImageName, repositoryUrl } from "../../../lib/contracts/image-name";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { machineName } from "../../../client/cluster/machine-names";
@@ -13,7 +13,7 @@ const TRIES = 3;
 const NO_AGENT = "no stack of this program has an agent of the cluster, which must ask the registry";
 
 /** The answer for each tag. */
-export async function askRegistries(
+export async function queryRegistries(
   cluster: DeployedCluster,
   tags: readonly string[],
   signal: AbortSignal,
@@ -28,13 +28,13 @@ export async function askRegistries(
     const [run] = await onEach(cluster, [agent], question(open.map(manifestUrl)));
     signal.throwIfAborted();
     const lines = (run?.stdout ?? "").split("\n").filter((line) => /^\{.*\}$/.test(line));
-    const answers = new Map(
-      lines.map((line) => JSON.parse(line) as TagAnswer).map(({ url, ...one }) => [url, one]),
+    const responses = new Map(
+      lines.map((line) => JSON.parse(line) as TagResponse).map(({ url, ...one }) => [url, one]),
     );
-    if (answers.size === 0 && tries > 0) continue;
-    if (answers.size > 0) tries++;
+    if (responses.size === 0 && tries > 0) continue;
+    if (responses.size > 0) tries++;
     const problem = `${machineName(cluster, agent)} cannot ask the registry: ${run?.stderr}`;
-    for (const tag of open) found.set(tag, checked(answers.get(manifestUrl(tag)) ?? { problem }));
+    for (const tag of open) found.set(tag, checked(responses.get(manifestUrl(tag)) ?? { problem }));
   }
   return found;
 }

@@ -9,7 +9,7 @@ import {
   replicaName,
   type ReplicaStatus,
 } from "../../../client/cluster/replicas";
-import type { MasterAnswer } from "./ask-masters";
+import type { MasterResponse } from "./query-masters";
 
 /** A service or a job that the program declares. */
 export interface Expected {
@@ -38,11 +38,14 @@ export interface Problem {
   readonly text: string;
 }
 
-/** @param answers of masters that can say what runs. One may have missed a deploy, so the newest declaration counts */
-export function findingOf(expected: Expected, answers: readonly MasterAnswer[]): Finding {
+/** @param responses of masters that can say what runs. One may have missed a deploy, so the newest declaration counts */
+export function findingOf(expected: Expected, responses: readonly MasterResponse[]): Finding {
   const { name, isJob, builtImage } = expected;
-  const [known] = answers
-    .map((answer) => ({ ...answer, declaration: answer.declarations?.find((one) => one.name === name) }))
+  const [known] = responses
+    .map((response) => ({
+      ...response,
+      declaration: response.declarations?.find((one) => one.name === name),
+    }))
     .sort((one, other) => (other.declaration?.generation ?? 0) - (one.declaration?.generation ?? 0));
   const { declaration, declarations, pins } = known ?? {};
   const replicas = known?.replicas?.filter(({ service }) => service === name) ?? [];

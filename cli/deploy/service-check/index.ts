@@ -5,7 +5,7 @@ import { clusterOf } from "../../../client/cluster/deployed-cluster";
 import { ownOutputs } from "../../../client/cluster/outputs/cluster-outputs";
 import { withKeyAgents } from "../../../client/cluster/ssh/key-agent";
 import type { RemoteRun } from "../../../client/cluster/ssh/run";
-import { askStorageOfMasters, storageFaults } from "../../../client/cluster/volumes/storage-faults";
+import { queryStorageOfMasters, storageFaults } from "../../../client/cluster/volumes/storage-faults";
 import { clusterSummaries } from "../../../client/stacks/template";
 import { hasStack, readStack, stackFolder } from "../../../client/stacks/stack-files";
 import { COMMAND, progress } from "../../../client/terminal/print";
@@ -17,10 +17,10 @@ import { commandLine, type Invocation } from "../failure";
 import type { Session } from "../session";
 import { changesOf, resourcesOf, stopsTasks } from "../summary/changes";
 import { installedIn, type Task, tasksOf } from "../summary/tasks";
-import { askWhatRuns } from "./ask-masters";
+import { fetchRunning } from "./query-masters";
 import type { Expected } from "./findings";
 import { isWorking, settle } from "./settle";
-import { type Advice, type Verdict, verdictOf } from "./verdict";
+import { type Advice, type CheckReport, checkReport } from "./report";
 
 /** A stack with the plan that was applied. */
 export interface DeployedStack extends Pick<PlannedStack, "name" | "folder" | "template" | "plan"> {
@@ -36,9 +36,9 @@ type Context = Pick<Session, "project" | "all" | "stop"> & Invocation;
  * @throws Error with the commands to run next, if another one does not run as declared, no master manages it, a volume has lost its data, or a disk is full
  */
 export async function checkServices(context: Context, stacks: readonly DeployedStack[]): Promise<void> {
-  const verdicts: Verdict[] = [];
-  for (const stack of stacks) verdicts.push(...(await checkStack(context, stack)));
-  const all = (part: keyof Verdict) => verdicts.flatMap((verdict) => verdict[part]);
+  const reports: CheckReport[] = [];
+  for (const stack of stacks) reports.push(...(await checkStack(context, stack)));
+  const all = (part: keyof CheckReport) => reports.flatMap((one) => one[part]);
   const text = (lines: string[]) =>
     [...new Set(lines)].flatMap((line) => line.split("\n").map(printable)).join("\n");
   if (all("notes").length > 0) progress(`\n${text(all("notes"))}`);
@@ -54,14 +54,14 @@ export async function checkServices(context: Context, stacks: readonly DeployedS
   );
 }
 
-async function checkStack(context: Context, stack: DeployedStack): Promise<Verdict[]> {
+async function checkStack(context: Context, stack: DeployedStack): Promise<CheckReport[]> {
   const { signal } = context.stop;
   const [unchanged, declared] = [unchangedIn(stack), unchangedIn({ ...stack, plan: undefined })];
   const hasVolumes = Object.keys(stack.template.output ?? {}).some((key) => key.startsWith(VOLUMES_OUTPUT));
   if (declared.length === 0 && !hasVolumes) return [];
   const all = await outputsIn(stack.folder, signal);
   const outputs = ownOutputs(all);
-  const verdicts: Verdict[] = [];
+  const reports: CheckReport[] = [];
   for (const output of outputs) {
     // Resources know their cluster only by its name.
     if (outputs.filter(({ name }) => name === output.name).length > 1) continue;
@@ -73,8 +73,8 @@ async function checkStack(context: Context, stack: DeployedStack): Promise<Verdi
     const cluster = await withKeyAgents(found);
     const advice = adviceFor(context, stack.name, output.name);
     let storage: RemoteRun[] = [];
-    const ask = async () => {
-      const both = await Promise.all([askWhatRuns(cluster), askStorageOfMasters(cluster)]);
+    const query = async () => {
+      const both = await Promise.all([fetchRunning(cluster), queryStorageOfMasters(cluster)]);
       storage = both[1];
       return both[0];
     };
@@ -82,20 +82,20 @@ async function checkStack(context: Context, stack: DeployedStack): Promise<Verdi
       expected.length === 0
         ? undefined
         : await settle(expected, {
-            ask,
+            query,
             now: () => performance.now() / 1000,
             sleep: (seconds) => sleep(seconds * 1000, undefined, { signal }),
             report: (awaited) => progress(`${stack.name}: waiting for ${awaited}`),
           });
-    const { replicas } = (outcome?.answers ?? (await ask())).find(isWorking) ?? {};
+    const { replicas } = (outcome?.responses ?? (await query())).find(isWorking) ?? {};
     const names = own.map(({ name }) => name);
     const problems = replicas ? await storageFaults(cluster, replicas, names, storage) : [];
     // Ctrl-C also ends ssh
     signal.throwIfAborted();
-    if (problems.length > 0) verdicts.push({ notes: [], problems, next: [advice.command("status")] });
-    if (outcome) verdicts.push(verdictOf(outcome, advice));
+    if (problems.length > 0) reports.push({ notes: [], problems, next: [advice.command("status")] });
+    if (outcome) reports.push(checkReport(outcome, advice));
   }
-  return verdicts;
+  return reports;
 }
 
 /** The services and jobs that a deploy is about, without those that it has installed and waited for. */
@@ -126,7 +126,7 @@ function adviceFor({ project, all, names, options }: Context, stack: string, clu
   const unique = (service: string) =>
     hasSeveral || all.some(({ name }) => name === service) ? `${stack}/${service}` : service;
   return {
-    command: (words) => `npx ${COMMAND}${hasSeveral ? ` --cluster ${shellWord(cluster)}` : ""} ${words}`,
+    command: (args) => `npx ${COMMAND}${hasSeveral ? ` --cluster ${shellWord(cluster)}` : ""} ${args}`,
     deploy: (flag, services) =>
       commandLine(
         services?.map(unique) ?? names,

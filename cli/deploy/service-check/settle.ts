@@ -1,5 +1,5 @@
 /** Waits for problems that may end by themselves, such as a restart or an election. */
-import type { MasterAnswer } from "./ask-masters";
+import type { MasterResponse } from "./query-masters";
 import { type Expected, type Finding, findingOf } from "./findings";
 
 /** Time in seconds for which a service may be down. The tasks of a lost agent start elsewhere after 75. */
@@ -13,7 +13,7 @@ const PAUSE_SEC = 5;
 
 /** The masters of a cluster, and the time. */
 export interface Watch {
-  ask(): Promise<MasterAnswer[]>;
+  query(): Promise<MasterResponse[]>;
   /** In seconds. */
   now(): number;
   sleep(seconds: number): Promise<void>;
@@ -23,13 +23,13 @@ export interface Watch {
 
 /** The state of a cluster. */
 export interface Outcome {
-  readonly answers: readonly MasterAnswer[];
+  readonly responses: readonly MasterResponse[];
   /** Undefined if no master manages the services. */
   readonly findings?: readonly Finding[];
 }
 
 /** Whether a master knows what runs, and can restart it. */
-export function isWorking({ replicas }: MasterAnswer): boolean {
+export function isWorking({ replicas }: MasterResponse): boolean {
   return replicas?.every((replica) => !replica.launcher_down) ?? false;
 }
 
@@ -40,12 +40,12 @@ export async function settle(expected: readonly Expected[], watch: Watch): Promi
   let last: readonly Finding[] = [];
   const done = new Map<string, Finding>();
   for (;;) {
-    const answers = await watch.ask();
-    const working = answers.filter(isWorking);
+    const responses = await watch.query();
+    const working = responses.filter(isWorking);
     let awaited = "a leading master and its launcher";
     if (working.length === 0) {
-      const mayRecover = answers.some(({ fault }) => fault === undefined || fault === "no-leader");
-      if (!mayRecover || watch.now() - workedAt >= ELECTION_SEC) return { answers };
+      const mayRecover = responses.some(({ fault }) => fault === undefined || fault === "no-leader");
+      if (!mayRecover || watch.now() - workedAt >= ELECTION_SEC) return { responses };
     } else {
       workedAt = watch.now();
       const current = expected.map((one) => done.get(one.name) ?? findingOf(one, working));
@@ -54,7 +54,7 @@ export async function settle(expected: readonly Expected[], watch: Watch): Promi
       for (const one of findings) if (one.problem === undefined) done.set(one.name, one);
       const open = findings.filter(({ problem }) => problem !== undefined);
       if (open.length === 0 || open.some((one) => workedAt - began >= limitOf(one)))
-        return { answers, findings };
+        return { responses, findings };
       awaited = open.map(({ name }) => name).join(", ");
     }
     if (awaited !== reported) watch.report((reported = awaited));

@@ -3,7 +3,7 @@ import {
   mountMoves,
   mountsOf,
   moveText,
-  nameOf,
+  dataFolderName,
   overlaps,
   recordedServices,
 } from "../../../lib/contracts/data-losses";
@@ -32,7 +32,7 @@ export function dataRecordsOf(changes: readonly Change[]): (DataRecords & { read
 export function movedFolders(changes: readonly Change[]): Summary["data"] {
   return dataRecordsOf(changes).flatMap(({ cluster, before, after }) =>
     mountMoves(before, after).map((move) => ({
-      name: nameOf(move.is),
+      name: dataFolderName(move.is),
       cluster,
       action: "keep",
       detail: moveText(move),
@@ -50,7 +50,7 @@ export function abandonedFolders(changes: readonly Change[]): Summary["data"] {
       .flatMap(mountsOf)
       .filter(({ isReadOnly, volume }) => !isReadOnly && used.some((one) => one.volume === volume))
       .filter((mount) => !used.some((one) => overlaps(one, mount)));
-    return [...new Set(left.map(nameOf))].map((name) => ({
+    return [...new Set(left.map(dataFolderName))].map((name) => ({
       name,
       cluster,
       action: "keep",

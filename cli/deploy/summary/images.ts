@@ -1,9 +1,9 @@
 import { clusterOf } from "../../../client/cluster/deployed-cluster";
-import { askDigests, askImages } from "../../../client/cluster/image-versions";
+import { queryDigests, queryImages } from "../../../client/cluster/image-versions";
 import { withKeyAgents } from "../../../client/cluster/ssh/key-agent";
 import type { PlannedStack } from "../../../client/terraform/stack-runner";
 import { type Change, triggersOf } from "./changes";
-import { clustersToAsk } from "./masters";
+import { clustersToQuery } from "./masters";
 import type { Summary } from "./summary";
 import { changedTriggers, whyChecked } from "./tasks";
 
@@ -30,14 +30,14 @@ export function imageItems(
 }
 
 /** The versions that need no build, each like `CLUSTER IMAGE`. It asks only if the plan has a new one, and never fails. */
-export async function askKnownImages(planned: PlannedStack, changes: readonly Change[]): Promise<string[]> {
+export async function fetchKnownImages(planned: PlannedStack, changes: readonly Change[]): Promise<string[]> {
   const built = imageItems(changes).filter(({ action }) => action === "build");
   if (built.length === 0) return [];
-  const answers = clustersToAsk(planned)
+  const responses = clustersToQuery(planned)
     .filter(({ name }) => built.some(({ cluster }) => cluster === name))
     .map(async (output) => {
       const cluster = await withKeyAgents(clusterOf(output, planned.folder));
-      const [images, digests] = await Promise.all([askImages(cluster), askDigests(cluster)]);
+      const [images, digests] = await Promise.all([queryImages(cluster), queryDigests(cluster)]);
       // The masters also take a version that they have under another name.
       const stored = changes.filter(({ metadata }) => digests.has(metadata.image?.build?.tag ?? ""));
       return [
@@ -45,5 +45,5 @@ export async function askKnownImages(planned: PlannedStack, changes: readonly Ch
         ...stored.map((change) => triggersOf(change)[1].image),
       ].map((image) => `${output.name} ${image}`);
     });
-  return (await Promise.all(answers.map((answer) => answer.catch(() => [])))).flat();
+  return (await Promise.all(responses.map((response) => response.catch(() => [])))).flat();
 }

@@ -9,7 +9,7 @@ import { type Change, changesOf } from "./changes";
 import { costOf } from "./cost";
 import { containerData, storedData } from "./data";
 import { abandonedFolders, movedFolders } from "./data-records";
-import type { Answers } from "./declarations";
+import type { DeclarationsByCluster } from "./declarations";
 import { exposureItems } from "./exposure";
 import { imageItems } from "./images";
 import { jobItems } from "./jobs";
@@ -20,13 +20,13 @@ import { routeItems } from "./routes";
 import { serviceChanges } from "./services";
 import { changing, type Summary } from "./summary";
 import { tasksOf } from "./tasks";
-import { type AskedUpload, uploadSummary } from "./uploads";
+import { type QueriedUpload, uploadSummary } from "./uploads";
 import { volumesOf } from "./volumes";
 
-export { askMasters } from "./masters";
+export { fetchDeclarations } from "./masters";
 export type { Summary } from "./summary";
 export { summaryLines } from "./text";
-export { askAgents } from "./uploads";
+export { previewUploads } from "./uploads";
 
 const UNANSWERED = "so this plan misses what was changed outside this stack, such as a rollback or a stop";
 
@@ -41,7 +41,7 @@ export interface DeployPlan
   readonly promoted?: ReadonlyMap<string, string>;
   /** From `plannedCommits`. */
   readonly origin?: PlannedCommits;
-  /** From `askKnownImages`. */
+  /** From `fetchKnownImages`. */
   readonly knownImages?: readonly string[];
   /** The tasks and volumes to remove that the state does not know. */
   readonly leftovers?: readonly Removal[];
@@ -52,13 +52,13 @@ export interface DeployPlan
 /**
  * Finds out what a plan means for a cluster.
  *
- * @param answers from `askMasters`; without them, it knows only the state
- * @param asked from `askAgents`
+ * @param responses from `fetchDeclarations`; without them, it knows only the state
+ * @param queried from `previewUploads`
  */
 export function summarize(
   deployPlan: DeployPlan,
-  answers: Answers = new Map(),
-  asked: readonly AskedUpload[] = [],
+  responses: DeclarationsByCluster = new Map(),
+  queried: readonly QueriedUpload[] = [],
 ): Summary {
   const { plan = {}, template, pulls, promoted, pending, access, knownImages, origin } = deployPlan;
   const whole = changesOf(plan, template);
@@ -68,9 +68,9 @@ export function summarize(
   const clusters = clusterSummaries(template).map(([, cluster]) => cluster);
   const machines = machinesOf(changes);
   const volumes = volumesOf(changes, machines);
-  const tasks = { ...tasksOf(changes, answers), pulls };
+  const tasks = { ...tasksOf(changes, responses), pulls };
   const services = serviceChanges(tasks, { changes, volumes, clusters });
-  const { uploads, conflicts, warnings, notes } = uploadSummary(changes, asked);
+  const { uploads, conflicts, warnings, notes } = uploadSummary(changes, queried);
   const items = {
     machines: changing(machines),
     services: services.map(({ item }) => item),
@@ -107,9 +107,9 @@ export function summarize(
       ...(pending?.length ? [] : warnings),
       ...(origin?.warnings ?? []),
     ],
-    notes: [...answers]
-      .flatMap(([cluster, answer]) =>
-        answer === undefined ? `the masters of ${cluster} did not answer, ${UNANSWERED}` : [],
+    notes: [...responses]
+      .flatMap(([cluster, response]) =>
+        response === undefined ? `the masters of ${cluster} did not answer, ${UNANSWERED}` : [],
       )
       .concat(notes, deployPlan.notes ?? []),
     ...(openings.length > 0 && { openings }),

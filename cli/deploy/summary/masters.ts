@@ -1,4 +1,4 @@
-import type { AskAll } from "../../../client/cluster/data-guard";
+import type { QueryAll } from "../../../client/cluster/data-guard";
 import { resultsOf } from "../../../client/cluster/launcher/masters";
 import { clusterOf, type DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { isInScope } from "../../../client/cluster/environment-scope";
@@ -9,19 +9,22 @@ import { withKeyAgents } from "../../../client/cluster/ssh/key-agent";
 import { clusterSummaries } from "../../../client/stacks/template";
 import type { PlannedStack } from "../../../client/terraform/stack-runner";
 import { type Change, changesOf, uploadsAmendments, stopsTasks, triggersOf } from "./changes";
-import { agreed, type Answers, type Declarations } from "./declarations";
+import { agreed, type DeclarationsByCluster, type Declarations } from "./declarations";
 import { changedTriggers, stoppedBy } from "./tasks";
 
 /** Asks the masters of each cluster on which a plan changes services or jobs. It changes nothing there, and never fails. */
-export async function askMasters(planned: PlannedStack, ask = askCluster): Promise<Answers> {
-  const answers = clustersToAsk(planned).map(
-    async (output) => [output.name, await ask(output, planned.folder)] as const,
+export async function fetchDeclarations(
+  planned: PlannedStack,
+  query = queryCluster,
+): Promise<DeclarationsByCluster> {
+  const responses = clustersToQuery(planned).map(
+    async (output) => [output.name, await query(output, planned.folder)] as const,
   );
-  return new Map(await Promise.all(answers));
+  return new Map(await Promise.all(responses));
 }
 
 /** The services and jobs of the cluster in an output; undefined if its masters cannot be asked. */
-export async function askCluster(output: ClusterOutput, folder: string): Promise<Declarations | undefined> {
+export async function queryCluster(output: ClusterOutput, folder: string): Promise<Declarations | undefined> {
   try {
     return await declarationsOn(await withKeyAgents(clusterOf(output, folder)));
   } catch {
@@ -30,7 +33,7 @@ export async function askCluster(output: ClusterOutput, folder: string): Promise
 }
 
 /** Asks the masters of the cluster in an output, if there is one. Those that fail give no result: a deploy that needs them fails by itself. */
-export function askAll(output: ClusterOutput | undefined, folder: string): AskAll {
+export function queryAll(output: ClusterOutput | undefined, folder: string): QueryAll {
   return async (request, params) => {
     try {
       return output ? await resultsOn(await withKeyAgents(clusterOf(output, folder)))(request, params) : [];
@@ -41,21 +44,21 @@ export function askAll(output: ClusterOutput | undefined, folder: string): AskAl
 }
 
 /** The same for a cluster that a command has found. */
-export function resultsOn(cluster: DeployedCluster): AskAll {
+export function resultsOn(cluster: DeployedCluster): QueryAll {
   return async (request, params) => resultsOf(await mastersOf(cluster).each(request, params));
 }
 
 /** The services and jobs of a cluster; undefined unless at least half of its masters answer. */
 export async function declarationsOn(cluster: DeployedCluster): Promise<Declarations | undefined> {
-  const answers = await mastersOf(cluster).each("declarations", {});
+  const responses = await mastersOf(cluster).each("declarations", {});
   // A cluster without tasks has no launcher.
   const isEmpty = (error?: LauncherError) => error?.code === "no-launcher" && cluster.migration !== "due";
   const isOwn = ({ name }: { readonly name: string }) => isInScope(cluster, name);
-  return agreed(answers.map(({ result, error }) => (isEmpty(error) ? [] : result?.filter(isOwn))));
+  return agreed(responses.map(({ result, error }) => (isEmpty(error) ? [] : result?.filter(isOwn))));
 }
 
 /** The clusters as the last deploy has left them. One that a stack imports for the first time may have tasks of other stacks. */
-export function clustersToAsk({ plan = {}, template }: PlannedStack): ClusterOutput[] {
+export function clustersToQuery({ plan = {}, template }: PlannedStack): ClusterOutput[] {
   const changes = changesOf(plan, template);
   const imported = clusterSummaries(template).flatMap(([, one]) => (one.isImported ? one.name : []));
   const outputs = Object.entries(plan.output_changes ?? {}).flatMap(([name, change]) => {

@@ -1,4 +1,4 @@
-import { stepInput } from "../../../client/stacks/template";
+import { provisionerInput } from "../../../client/stacks/template";
 import { portKey } from "../../../lib/contracts/router";
 import type { ClusterSummary, TaskSummary } from "../../../lib/contracts/summary-format";
 import type { Declaration } from "./declarations";
@@ -27,7 +27,7 @@ export function routeItems(tasks: Tasks, clusters: readonly ClusterSummary[]): R
 }
 
 /** Whether the routers send web requests to a service both before and after the deploy. */
-export function keepsWebRoutes(service: Task, deployed: Declaration | undefined): boolean {
+export function preservesWebRoutes(service: Task, deployed: Declaration | undefined): boolean {
   return [deployed ? deployed.routes : recordedSpecs(service.old)[0]?.routing, service.spec.routing].every(
     (side) => side?.routes?.some(({ redirectTo }) => redirectTo === undefined),
   );
@@ -40,7 +40,7 @@ function formerOwner(service: Task, tasks: Tasks): string | undefined {
   return tasks.leaving.find(({ name, teardown, nextStack, spec }) => {
     if (teardown.cluster !== cluster || nextStack !== undefined) return false;
     const lingers =
-      stepInput(teardown.block, "remove-task")?.declared !== undefined &&
+      provisionerInput(teardown.block, "remove-task")?.declared !== undefined &&
       !tasks.declaredOn(cluster)?.has(service.name);
     if (lingers && spec !== undefined && (spec.volumes ?? spec.hostPorts) === undefined) return false;
     const deployed = routeSettings(tasks.declaredOn(cluster)?.get(name)?.routes ?? {});

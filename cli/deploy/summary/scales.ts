@@ -1,8 +1,8 @@
 /** The numbers of replicas in a plan. The state knows nothing of `scale` and of scaling by load, so they come from the masters. */
-import { policyWords } from "../../../client/cluster/scales";
+import { policyText } from "../../../client/cluster/scales";
 import { plural } from "../../../lib/contracts/plural";
 import { type Change, isSame, recordedSpecs } from "./changes";
-import type { Answers, Declaration } from "./declarations";
+import type { DeclarationsByCluster, Declaration } from "./declarations";
 import { installedIn, type Task } from "./tasks";
 
 /**
@@ -13,13 +13,13 @@ import { installedIn, type Task } from "./tasks";
  */
 export function scaledByHand(
   resources: readonly Change[],
-  answers: Answers,
+  responses: DeclarationsByCluster,
   changes: readonly Change[],
 ): string[] {
   const planned = installedIn(changes);
   return resources.flatMap((resource) => {
     const name = resource.metadata.installs?.name ?? "";
-    return isByHand(answers.get(resource.cluster)?.get(name)) && !planned.has(resource.address)
+    return isByHand(responses.get(resource.cluster)?.get(name)) && !planned.has(resource.address)
       ? resource.address
       : [];
   });
@@ -54,7 +54,7 @@ export function scalingOf({ old, spec }: Task, known?: number, declaration?: Dec
     change !== 0 && `from ${before} to ${plural(replicas, "replica")}`,
     isByHand(declaration) &&
       (change === 0 ? "keeps the number of replicas that was set by hand" : "undoes a scale by hand"),
-    !isSamePolicy && (policy ? policyWords(policy, most) : "no longer scales by load"),
+    !isSamePolicy && (policy ? policyText(policy, most) : "no longer scales by load"),
   ];
   return {
     replicas,

@@ -6,7 +6,7 @@ import { byName, type Change, recordedSpecs, stopsTasks, triggersOf } from "./ch
 import { type Comparison, newVolumeHost, withMasters, withState, compare } from "./comparison";
 import type { Declaration } from "./declarations";
 import { arrival } from "./moves";
-import { hasOtherRouting, keepsWebRoutes } from "./routes";
+import { hasOtherRouting, preservesWebRoutes } from "./routes";
 import { firstReplicas, scalingOf } from "./scales";
 import type { ServiceAction, ServiceItem } from "./summary";
 import {
@@ -145,7 +145,7 @@ function repetition(service: Task, tasks: Tasks): Effect | undefined {
 }
 
 /** No line of the program shows that the service gets a volume. */
-function keptImageData({ spec }: Task): string | undefined {
+function retainedImageData({ spec }: Task): string | undefined {
   const store = spec.volumes?.find(({ path }) => path === IMAGE_VOLUMES_PATH);
   return store && `keeps its image's VOLUME in ${store.folder.split("/").at(-1)}/${store.subPath}`;
 }
@@ -154,7 +154,7 @@ function keptImageData({ spec }: Task): string | undefined {
 function start(service: Task, tasks: Tasks): Effect {
   const replicas = firstReplicas(service);
   if (!isRenamed(service, tasks))
-    return { action: "start", reasons: [replicas], outcome: keptImageData(service) };
+    return { action: "start", reasons: [replicas], outcome: retainedImageData(service) };
   const former = formerOf(service, tasks)?.name;
   const [before, after] = recordedSpecs(service.resource);
   const redaction = { sensitive: tasks.sensitive, knowsOld: true };
@@ -193,7 +193,7 @@ function update(
     // A move stops the service, and routers hold no requests for a stopped one.
     const staysOnHost = newVolumeHost(declaration?.spec ?? recordedSpecs(old)[0], spec) === undefined;
     const outcome =
-      staysOnHost && keepsWebRoutes(task, declaration)
+      staysOnHost && preservesWebRoutes(task, declaration)
         ? `not rolling, but the routers hold its web requests for up to ${HOLD_SEC} s`
         : "not rolling, so it is down meanwhile";
     return { ...common, outcome, hasDowntime: true };
@@ -231,8 +231,8 @@ function outageOf(
   if (old === undefined) return undefined;
   const [before] = triggersOf(old);
   const changed = changedTriggers(old, resource);
-  const keepsVolume = recordedSpecs(old)[0]?.volumes?.[0]?.resource === spec.volumes?.[0]?.resource;
-  if (changed.includes("volume_host") && keepsVolume)
+  const preservesVolume = recordedSpecs(old)[0]?.volumes?.[0]?.resource === spec.volumes?.[0]?.resource;
+  if (changed.includes("volume_host") && preservesVolume)
     return "down while the host of its volume is set up again";
   if (changed.includes("master_1") && !("master_2" in before))
     return "the only master is new, so it is down until it starts again";

@@ -3,13 +3,13 @@ import { isObject } from "../../../lib/contracts/attempt";
 import {
   type ContainerSpec,
   type Init,
-  type MountStep,
+  type ContainerMount,
   tmpfsOptions,
   UNLIMITED,
 } from "../../../lib/contracts/container-spec";
 import type { Routes } from "../../../machines/protocol/declaration-format";
 import { REPLICAS_PREFIX } from "../../../lib/contracts/container-format";
-import { FILE_PREFIX, IMAGE_VOLUMES_PATH, WORD_PREFIX } from "../../../lib/contracts/definition-format";
+import { FILE_PREFIX, IMAGE_VOLUMES_PATH, ARGUMENT_PREFIX } from "../../../lib/contracts/definition-format";
 import {
   type CheckSpec,
   concurrentResources,
@@ -119,7 +119,7 @@ export function settingsOf({ textsHash, ...spec }: TaskVersion & HiddenTexts): S
 
 /** The name of a secret in a plan. Some hold a file or an argument. */
 export function secretName(key: string): string {
-  if (key.startsWith(WORD_PREFIX)) return `secret argument ${key.slice(WORD_PREFIX.length)}`;
+  if (key.startsWith(ARGUMENT_PREFIX)) return `secret argument ${key.slice(ARGUMENT_PREFIX.length)}`;
   return fileEntry(key, "")?.[0] ?? `secrets.${key}`;
 }
 
@@ -223,11 +223,11 @@ function containerEntries(spec: ContainerSpec): Entry[] {
   ];
 }
 
-function mountEntries(step: MountStep): Entry[] {
-  if (step.kind === "volume") return [];
-  if (step.kind !== "tmpfs")
-    return [member(`${step.kind} ${step.path}${step.owner ? ` (${step.owner})` : ""}`)];
-  return [member(`tmpfs ${step.path} (${tmpfsOptions(step).join()})`)];
+function mountEntries(mount: ContainerMount): Entry[] {
+  if (mount.kind === "volume") return [];
+  if (mount.kind !== "tmpfs")
+    return [member(`${mount.kind} ${mount.path}${mount.owner ? ` (${mount.owner})` : ""}`)];
+  return [member(`tmpfs ${mount.path} (${tmpfsOptions(mount).join()})`)];
 }
 
 function checkEntries(check: CheckSpec): Entry[] {

@@ -1,11 +1,11 @@
 /** Finds the resources of services and jobs in a plan. */
-import { stepInput } from "../../../client/stacks/template";
+import { provisionerInput } from "../../../client/stacks/template";
 import type { Amendment } from "../../../lib/contracts/amendment-format";
 import type { InstalledTask } from "../../../lib/contracts/resource-metadata";
 import { PASSIVE_TRIGGERS, SPEC_TRIGGER, VALUE_PREFIX } from "../../../lib/contracts/spec-record";
 import { type TaskSpec, type TaskVersion, versionOf } from "../../../lib/contracts/task-spec";
 import { type Change, inputOf, recordedSpecs, specIn, type Texts, triggersOf } from "./changes";
-import type { Answers, Declarations } from "./declarations";
+import type { DeclarationsByCluster, Declarations } from "./declarations";
 import { declaredElsewhere, formerResources, isDestroy, otherOwners } from "./moves";
 import type { Pull } from "./summary";
 
@@ -60,7 +60,7 @@ export interface Tasks {
 }
 
 /** Finds the services and jobs of a plan. */
-export function tasksOf(changes: readonly Change[], answers: Answers = new Map()): Tasks {
+export function tasksOf(changes: readonly Change[], responses: DeclarationsByCluster = new Map()): Tasks {
   const { services, jobs } = declaredIn(changes);
   const teardowns = changes.flatMap((teardown) => {
     const name = stoppedBy(teardown);
@@ -75,7 +75,10 @@ export function tasksOf(changes: readonly Change[], answers: Answers = new Map()
     }),
   );
   const leaving = ({ name, teardown }: (typeof teardowns)[number]): Leaving => {
-    const [known, elsewhere] = [answers.get(teardown.cluster)?.get(name), declaredElsewhere(name, teardown)];
+    const [known, elsewhere] = [
+      responses.get(teardown.cluster)?.get(name),
+      declaredElsewhere(name, teardown),
+    ];
     const old = recorded.get(name);
     const wasJob = old ? old.spec.job !== undefined : jobs.some((job) => job.name === name);
     const isJob = known ? known.isJob === true : wasJob;
@@ -91,7 +94,7 @@ export function tasksOf(changes: readonly Change[], answers: Answers = new Map()
     all: [...services, ...jobs],
     teardownOf,
     leaving: teardowns.filter(({ teardown }) => teardown.action === "destroy").map(leaving),
-    declaredOn: (cluster) => answers.get(cluster),
+    declaredOn: (cluster) => responses.get(cluster),
     sensitive: changes.flatMap(sensitiveValues),
   };
 }
@@ -181,7 +184,9 @@ export function addressesOf(...changes: (Change | undefined)[]): string[] {
 /** Whether a resource starts a service, installs or runs a job, ends an update, or uploads files to a volume. */
 export function isOfTask({ metadata, block }: Change): boolean {
   const { installs, runs, endsUpdate } = metadata;
-  return (installs ?? runs ?? endsUpdate) !== undefined || stepInput(block, "upload-files") !== undefined;
+  return (
+    (installs ?? runs ?? endsUpdate) !== undefined || provisionerInput(block, "upload-files") !== undefined
+  );
 }
 
 /** The addresses of the resources that a deploy creates or replaces. */

@@ -2,7 +2,7 @@ import { basename } from "node:path";
 import { commitWord } from "../../../lib/contracts/release-format";
 import { COMMAND } from "../../../client/terminal/print";
 import { textTable } from "../../../client/terminal/text";
-import { isStepType } from "../../../client/terraform/plan";
+import { isProvisionerType } from "../../../client/terraform/plan";
 import { plural } from "../../../lib/contracts/plural";
 import { nameList } from "./name-list";
 import type { Cost, Item, OtherResource, PlannedCommit, ResourceAction, Summary } from "./summary";
@@ -116,19 +116,22 @@ function otherLines(others: readonly OtherResource[], outputsChange: boolean): s
     const { length } = others.filter((one) => one.action === action);
     return length === 0 ? [] : `${length} ${past}`;
   });
-  const named = others.filter(({ type, cluster }) => cluster === undefined || !isStepType(type));
-  const steps = others.length - named.length;
+  const named = others.filter(({ type, cluster }) => cluster === undefined || !isProvisionerType(type));
+  const internal = others.length - named.length;
   const remark =
-    steps === others.length
+    internal === others.length
       ? "only internal resources"
-      : plural(steps, "is an internal resource", "are internal resources");
-  const total = [counts.join(", ") + (steps > 0 ? ` (${remark})` : ""), outputsChange ? "outputs change" : ""]
+      : plural(internal, "is an internal resource", "are internal resources");
+  const total = [
+    counts.join(", ") + (internal > 0 ? ` (${remark})` : ""),
+    outputsChange ? "outputs change" : "",
+  ]
     .filter(Boolean)
     .join("; ");
   if (total === "") return [];
   const kinds = ["destroy", "replace", "forget"].flatMap((action) => {
     const same = named.filter((one) => one.action === action);
-    const types = [...new Set(same.map(({ type }) => type))].sort(stepsLast);
+    const types = [...new Set(same.map(({ type }) => type))].sort(provisionersLast);
     return types.map((type) => {
       const names = same
         .filter((one) => one.type === type)
@@ -146,17 +149,17 @@ function otherLines(others: readonly OtherResource[], outputsChange: boolean): s
   ];
 }
 
-function stepsLast(type: string, other: string): number {
-  return Number(isStepType(type)) - Number(isStepType(other)) || type.localeCompare(other);
+function provisionersLast(type: string, other: string): number {
+  return Number(isProvisionerType(type)) - Number(isProvisionerType(other)) || type.localeCompare(other);
 }
 
 function costLines(cost: Cost): string[] {
   const { before, after, unknown, snapshots } = cost;
   if (snapshots === undefined) return priceLines(cost);
-  const kept = `the data in ${snapshots === 1 ? "1 snapshot, until you delete it" : `${snapshots} snapshots, until you delete them`}`;
+  const retained = `the data in ${snapshots === 1 ? "1 snapshot, until you delete it" : `${snapshots} snapshots, until you delete them`}`;
   if (after === 0 && unknown.length === 0)
-    return [`${dollars(before)} a month now; afterwards you still pay for ${kept}`];
-  return [...priceLines(cost), `you also pay for ${kept}`];
+    return [`${dollars(before)} a month now; afterwards you still pay for ${retained}`];
+  return [...priceLines(cost), `you also pay for ${retained}`];
 }
 
 function priceLines({ before, after, difference, unknown }: Cost): string[] {

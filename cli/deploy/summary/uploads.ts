@@ -13,20 +13,20 @@ import { type Change, triggersOf } from "./changes";
 import type { Summary } from "./summary";
 
 /** An upload, with its agent's response. */
-export interface AskedUpload extends Pick<DeclaredUpload, "address" | "asset"> {
+export interface QueriedUpload extends Pick<DeclaredUpload, "address" | "asset"> {
   readonly manifest: Pick<UploadManifest, "name" | "total">;
   /** `new` if its volume is not deployed yet. */
   readonly answer: UploadPreview | "new" | "unanswered";
 }
 
 /** Asks the agent of each upload what it would do. It changes nothing there, and never fails. */
-export async function askAgents(planned: PlannedStack): Promise<AskedUpload[]> {
+export async function previewUploads(planned: PlannedStack): Promise<QueriedUpload[]> {
   const isDestroyed = ({ address }: DeclaredUpload) =>
     planned.plan?.resource_changes?.find((one) => one.address === address)?.change.actions.join() ===
     "delete";
   const uploads = declaredUploads(planned.template, planned.folder).filter((one) => !isDestroyed(one));
   if (uploads.length === 0) return [];
-  const asked = new Map(uploads.map((one): [DeclaredUpload, AskedUpload["answer"]] => [one, "new"]));
+  const queried = new Map(uploads.map((one): [DeclaredUpload, QueriedUpload["answer"]] => [one, "new"]));
   for (const found of deployedClusters(planned)) {
     for (const { folder, host } of found.volumes ?? []) {
       const own = uploads.filter(({ manifest }) => manifest.folder === folder);
@@ -35,13 +35,13 @@ export async function askAgents(planned: PlannedStack): Promise<AskedUpload[]> {
         const cluster = await withKeyAgents(found);
         // One by one, as sshd turns away many logins at once.
         for (const one of own)
-          asked.set(one, await new UploadSession(cluster, host, one.directory).preview());
+          queried.set(one, await new UploadSession(cluster, host, one.directory).preview());
       } catch {
-        for (const one of own) if (asked.get(one) === "new") asked.set(one, "unanswered");
+        for (const one of own) if (queried.get(one) === "new") queried.set(one, "unanswered");
       }
     }
   }
-  return [...asked].map(([upload, answer]) => ({ ...upload, answer }));
+  return [...queried].map(([upload, answer]) => ({ ...upload, answer }));
 }
 
 function deployedClusters({ plan, name, folder }: PlannedStack): DeployedCluster[] {
@@ -55,14 +55,14 @@ function deployedClusters({ plan, name, folder }: PlannedStack): DeployedCluster
 /** The parts of a summary that are about uploads. */
 export function uploadSummary(
   changes: readonly Change[],
-  asked: readonly AskedUpload[],
+  queried: readonly QueriedUpload[],
 ): Pick<Summary, "uploads" | "conflicts" | "warnings" | "notes"> {
   const created = changes.filter(({ action }) => action === "create" || action === "replace");
   // A task repeats an upload that its failure has undone.
   const repeated = created.flatMap(({ metadata }) => metadata.repeatsUploads ?? []);
   const [uploads, conflicts, warnings, notes]: [Summary["uploads"][number][], string[], string[], string[]] =
     [[], [], [], []];
-  for (const { address, asset, manifest, answer } of asked) {
+  for (const { address, asset, manifest, answer } of queried) {
     const { name, total } = manifest;
     const addresses = created
       .filter((one) => one.address === address || triggersOf(one)[1].settled === asset)

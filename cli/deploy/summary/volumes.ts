@@ -95,9 +95,10 @@ function folderEffect(
   if (removal.action !== "destroy") return { detail: "" };
   const { fate, folder = "" } = inputOf(removal.before);
   const { removes } = removal.metadata;
-  const kept = removes?.kind === "volume" ? removes.kept : [];
-  const isKept = fate === "keep" || kept.includes(String(removal.planned.index)) || !isContacted(removal);
-  return isKept
+  const retained = removes?.kind === "volume" ? removes.kept : [];
+  const isRetained =
+    fate === "keep" || retained.includes(String(removal.planned.index)) || !isContacted(removal);
+  return isRetained
     ? { action: "keep", detail: `${what}; stays in ${folder}` }
     : { action: "delete", detail: what };
 }

@@ -33,7 +33,7 @@ export async function causesOf({ url, route }: Page, site: Site, network: Networ
     return [`The cluster's router answers in place of ${site.proxy}. Check that portCidrs has ${address}.`];
   }
   if (reply.status !== undefined && (isRouter || !isOwnName || route === undefined))
-    return answerCauses(reply, site, route);
+    return responseCauses(reply, site, route);
 
   const dns = await dnsCauses(target.hostname, { reply, isOwnName, isRouter }, site, network);
   // If the name points elsewhere, the cluster's own ports are tried, so that all problems show at once.
@@ -46,7 +46,7 @@ export async function causesOf({ url, route }: Page, site: Site, network: Networ
   const lacksCertificate = is(reply, "untrusted") || (site.proxy !== undefined && is(reply, "handshake"));
   if (lacksCertificate && !isAstray) causes.push(certificateCause(target.hostname, reply, site));
   if (causes.length > 0) return causes;
-  if (reply.status !== undefined) return answerCauses(reply, site, route);
+  if (reply.status !== undefined) return responseCauses(reply, site, route);
   return isRouter
     ? [
         `The router answers, but the application does not (${reply.error}). It may still be starting; see ${STATUS}.`,
@@ -74,7 +74,7 @@ function probe(origin: string, network: Network): Promise<Reply> {
 }
 
 /** The application's own responses are fine, also a 401, 403 or 404. */
-async function answerCauses(
+async function responseCauses(
   { status = 0, text }: Reply,
   site: Site,
   route: Page["route"],

@@ -104,10 +104,10 @@ function browserHint(pages: readonly Page[], site: Site): string[] {
 }
 
 /** Calls a function only once for each first argument. */
-function once<Args extends unknown[], Result>(ask: (...args: Args) => Result): (...args: Args) => Result {
+function once<Args extends unknown[], Result>(call: (...args: Args) => Result): (...args: Args) => Result {
   const results = new Map<unknown, Result>();
   return (...args) => {
-    if (!results.has(args[0])) results.set(args[0], ask(...args));
+    if (!results.has(args[0])) results.set(args[0], call(...args));
     return results.get(args[0]) as Result;
   };
 }

@@ -5,7 +5,7 @@ import { clustersWith } from "../reach";
 import { clusterArrows, clusterBoxes, linksOf } from "./cluster-boxes";
 import { connectionsOf, openPortsOf } from "./connections";
 import type { Arrow, Box, Drawing } from "../reach/mermaid";
-import { knownHosts, nameOf, type Place, placesOf } from "./places";
+import { knownHosts, resourceName, type Place, placesOf } from "./places";
 
 /**
  * Draws the networks, machines, tasks and connections of synthesized stacks.
@@ -69,7 +69,7 @@ function frameOf(cluster: Cluster): Box {
 function vpcName(template: Template, vpc: string): string {
   const made = resourcesOf(template, "aws_vpc").find(({ address }) => address === vpc);
   if (made !== undefined) {
-    const name = nameOf(made);
+    const name = resourceName(made);
     return `${/vpc/i.test(name) ? "" : "VPC "}${name}, ${String(made.args.cidr_block)}`;
   }
   return vpc.startsWith("vpc-") ? `VPC ${vpc}` : `${vpc === "default" ? "default" : "existing"} VPC`;
@@ -97,8 +97,8 @@ function focusOn(cluster: Cluster, name: string): Cluster {
     const task = one.task && { ...one.task, links: one.task.links.filter((link) => link.task === name) };
     return isNear ? { ...one, task, policy: { ...one.policy, links, networks, access: [] } } : [];
   });
-  const kept = new Set(others.map((one) => one.name));
-  return { ...cluster, members: others, tasks: tasks.filter((task) => kept.has(task.name)) };
+  const remaining = new Set(others.map((one) => one.name));
+  return { ...cluster, members: others, tasks: tasks.filter((task) => remaining.has(task.name)) };
 }
 
 /** A reference that cdktf writes when a stack uses a resource of another one. */

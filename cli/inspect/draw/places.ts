@@ -77,13 +77,13 @@ export function placesOf(all: Template, known: Template, clusters: readonly Clus
 
 function linesOf(party: Party, hosts: readonly TemplateResource[], groups: readonly TemplateResource[]) {
   const [first] = hosts;
-  if (first === undefined) return groups.length === 0 ? [party.name] : groups.map(nameOf);
-  if (hosts.length > 1) return [plural(hosts.length, "machine"), nameOf(first), "…"];
-  return first.type === "aws_lb" ? ["load balancer", nameOf(first)] : [nameOf(first)];
+  if (first === undefined) return groups.length === 0 ? [party.name] : groups.map(resourceName);
+  if (hosts.length > 1) return [plural(hosts.length, "machine"), resourceName(first), "…"];
+  return first.type === "aws_lb" ? ["load balancer", resourceName(first)] : [resourceName(first)];
 }
 
 /** The tag `Name` of a resource, or the id of its construct. */
-export function nameOf({ id, args }: TemplateResource): string {
+export function resourceName({ id, args }: TemplateResource): string {
   const name = (args.tags as { Name?: string } | undefined)?.Name;
   return (
     name ??

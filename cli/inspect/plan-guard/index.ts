@@ -1,3 +1,3 @@
 export { masterLosses } from "./master-losses";
 export { readPlan } from "../../../client/terraform/plan";
-export { isTooMuch, refusal } from "./refusal";
+export { isTooMuch, masterLossRefusal } from "./refusal";

@@ -17,7 +17,7 @@ export interface LostMaster {
   readonly name: string;
   readonly loss: Loss;
   /** Whether the user requested it, by `-replace` or by tainting the master. */
-  readonly isAsked: boolean;
+  readonly isRequested: boolean;
   /** Arguments whose change causes it; empty if none do. */
   readonly because: readonly string[];
 }
@@ -53,9 +53,9 @@ function lostMaster(master: StateResource, change: ResourceChange | undefined): 
   const loss = change === undefined ? undefined : lossOf(change);
   if (change === undefined || loss === undefined) return [];
   const paths = (change.change.replace_paths ?? []).map((path) => path.join("."));
-  const isAsked = ["replace_by_request", "replace_because_tainted"].includes(change.action_reason ?? "");
+  const isRequested = ["replace_by_request", "replace_because_tainted"].includes(change.action_reason ?? "");
   const because = loss === "stopped" ? ["instance_type"] : paths;
-  return [{ address: master.address, name: nameOf(master), loss, isAsked, because }];
+  return [{ address: master.address, name: instanceName(master), loss, isRequested, because }];
 }
 
 function lossOf({ change: { actions, before, after } }: ResourceChange): Loss | undefined {
@@ -67,7 +67,7 @@ function lossOf({ change: { actions, before, after } }: ResourceChange): Loss | 
 /** Recognizes a master by the name that the library gives it, and by the tag with its cluster. */
 function isMaster(resource: StateResource): boolean {
   const cluster = clusterOf(resource);
-  const name = nameOf(resource);
+  const name = instanceName(resource);
   return resource.type === "aws_instance" && cluster !== "" && name.startsWith(`${cluster}-master-`);
 }
 
@@ -75,6 +75,6 @@ function clusterOf({ values }: StateResource): string {
   return tagOf(values, CLUSTER_TAG) ?? "";
 }
 
-function nameOf({ values }: StateResource): string {
+function instanceName({ values }: StateResource): string {
   return tagOf(values, "Name") ?? "";
 }

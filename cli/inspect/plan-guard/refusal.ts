@@ -11,7 +11,7 @@ export function isTooMuch({ masters, lost }: ClusterLoss): boolean {
  *
  * @param loss a loss for which `isTooMuch` is true
  */
-export function refusal({ cluster, masters, lost }: ClusterLoss): string[] {
+export function masterLossRefusal({ cluster, masters, lost }: ClusterLoss): string[] {
   const spare = bearable(masters);
   const limit = spare === 0 ? "none" : `at most ${spare}`;
   return [
@@ -48,7 +48,7 @@ const ONLY_MASTER = ["If you want this, add --accept. A cluster of 3 masters sur
 /** Returns commands for changes that can be made one master at a time, and alternatives for the others. */
 function oneByOne(lost: readonly LostMaster[]): string[] {
   return Object.entries(WAYS).flatMap(([kind, way]) => {
-    const some = lost.filter(({ isAsked, loss }) => (isAsked ? "asked" : loss) === kind);
+    const some = lost.filter(({ isRequested, loss }) => (isRequested ? "asked" : loss) === kind);
     return some.length === 0 ? [] : way(some);
   });
 }

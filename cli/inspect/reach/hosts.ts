@@ -91,9 +91,9 @@ function groupArgument(block: unknown): string | undefined {
 function instanceHost(template: Template, { address, args }: TemplateResource): Host | [] {
   // An interface that outlives its instance is a host itself.
   if ((args.primary_network_interface ?? args.network_interface) !== undefined) return [];
-  const asked = args.associate_public_ip_address ?? subnetGivesAddress(template, args.subnet_id);
+  const requested = args.associate_public_ip_address ?? subnetGivesAddress(template, args.subnet_id);
   const isAddressed =
-    asked === true || hasElasticIp(template, "instance", address) || hasIpv6(template, args);
+    requested === true || hasElasticIp(template, "instance", address) || hasIpv6(template, args);
   return {
     address,
     groups: groupsOf(template, args.vpc_security_group_ids, args.security_groups),

@@ -5,6 +5,6 @@ export { isEverywhere } from "./ranges";
 export { type Reach, reachability, reachText } from "./reachability";
 export { networksOf, rulesOf } from "./rules";
 export { accessText, MACHINES, taskLines, weaknessOf } from "./task-list";
-export { answersOf, clustersWith, type Target } from "./task-question";
+export { resultsFromTask, clustersWith, type Target } from "./task-question";
 export { trafficText } from "./traffic";
-export { answersFromOutside, OUTSIDE, wayLines } from "./ways";
+export { resultsFromOutside, OUTSIDE, wayLines } from "./ways";

@@ -1,5 +1,5 @@
 import { type Host, hostsOf } from "./hosts";
-import { mayHold } from "./ranges";
+import { mayContain } from "./ranges";
 import type { Rule } from "./rules";
 import { resourcesOf, type Template } from "../../../client/stacks/template";
 
@@ -32,7 +32,7 @@ export function partiesOf(template: Template, rules: readonly Rule[]): Party[] {
 export function speaksOf({ peer }: Rule, { groups, hosts }: Party): boolean {
   const { group, network } = peer;
   if (group !== undefined) return groups.includes(group);
-  return network !== undefined && hosts.some(({ ranges }) => mayHold(network, ranges));
+  return network !== undefined && hosts.some(({ ranges }) => mayContain(network, ranges));
 }
 
 /** Names of the security groups in a template, by their address: the tag `Name`, or the logical id if there is none. */

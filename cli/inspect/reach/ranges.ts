@@ -19,7 +19,7 @@ export function isPrivate(range: string): boolean {
  *
  * A network of IPv6, or one that only Terraform knows, counts as not containing it.
  */
-export function mayHold(network: string, ranges: readonly string[]): boolean {
+export function mayContain(network: string, ranges: readonly string[]): boolean {
   const outer = parseCidr(network);
   const own = ranges.length > 0 ? parsed(ranges) : PRIVATE;
   return outer !== undefined && own.some((range) => cidrsOverlap(outer, range));

@@ -24,13 +24,13 @@ export interface Target extends Port {
 }
 
 /** The result for one port. */
-export interface Answer {
+export interface PortResult {
   readonly outcome: Outcome;
   /** The outcome, and indented lines with the fix. */
   readonly lines: readonly string[];
 }
 
-const VERDICTS: Readonly<Record<Outcome, string>> = {
+const OUTCOME_TEXTS: Readonly<Record<Outcome, string>> = {
   allowed: "is allowed",
   reported: "passes, but is reported",
   dropped: "is dropped",
@@ -70,7 +70,11 @@ export function clustersWith(clusters: readonly Cluster[], names: readonly strin
  *
  * @throws Error if the cluster lacks the first task
  */
-export function answersOf({ members, closedPorts = [] }: Cluster, name: string, target: Target): Answer[] {
+export function resultsFromTask(
+  { members, closedPorts = [] }: Cluster,
+  name: string,
+  target: Target,
+): PortResult[] {
   const [from, to] = [name, target.name].map((wanted) => members.find((one) => one.name === wanted));
   if (from === undefined) throw new Error(`--from must name a task or a job, got ${JSON.stringify(name)}`);
   if (to === undefined) return [withClosedPorts(from, target, closedPorts)];
@@ -86,17 +90,17 @@ function portsOf(from: Member, to: Member, target: Port): Port[] {
   return linked.length + others.length === 0 ? [target] : [...linked, ...others];
 }
 
-function toTask(from: Member, to: Member, { protocol, port }: Port): Answer {
-  const answer = answerer(from, titleOf(to), { protocol, port });
+function toTask(from: Member, to: Member, { protocol, port }: Port): PortResult {
+  const result = resultMaker(from, titleOf(to), { protocol, port });
   const { links = [], networks = [] } = from.policy;
   if (links.some((link) => link.to === to.name && link.protocol === protocol && link.port === port))
-    return answer("allowed", `${from.name} links to it`);
+    return result("allowed", `${from.name} links to it`);
   const network = networks.find((one) => to.policy.networks?.includes(one));
-  if (network !== undefined) return answer("allowed", `both are on the network ${network}`);
+  if (network !== undefined) return result("allowed", `both are on the network ${network}`);
 
   const isOnAgent = (to.task?.hostPorts ?? []).length > 0;
   const outcome = outcomeOf(from.policy, to.policy, isOnAgent ? (port ?? 0) : undefined);
-  if (outcome === "allowed") return answer(outcome, `${to.name} is not protected`);
+  if (outcome === "allowed") return result(outcome, `${to.name} is not protected`);
   const advice = linkAdvice(
     { ...from.policy, stack: from.stack },
     { ...to.policy, stack: to.stack },
@@ -105,7 +109,7 @@ function toTask(from: Member, to: Member, { protocol, port }: Port): Answer {
   const isDeclared = protocol === "udp" || (port !== undefined && to.task?.ports.includes(port) === true);
   const ports = to.policy.origin?.composeName === undefined ? "its ports" : "its expose in the Compose file";
   const leaves = outcomeOf(from.policy, {}, port ?? 0) !== "dropped";
-  return answer(
+  return result(
     outcome,
     `${guardOf(from, to, outcome, isOnAgent)}, and ${from.name} has no link to ${port === undefined ? "it" : "that port"}`,
     `fix for ${from.name}: ${advice}`,
@@ -125,33 +129,33 @@ function guardOf(from: Member, to: Member, outcome: Outcome, isOnAgent: boolean)
   return `${from.name} ${state}, ${to.name} ${isOnAgent ? "listens on its agent" : "is part of the cluster"}`;
 }
 
-function withClosedPorts(from: Member, target: Port, closed: readonly number[]): Answer {
+function withClosedPorts(from: Member, target: Port, closed: readonly number[]): PortResult {
   const why = "the masters run tasks, so their own ports are closed to all tasks";
   if (target.protocol === "tcp" && closed.includes(target.port ?? 0))
-    return answerer(from, MACHINES, target)("dropped", why);
-  const answer = toMachines(from, target);
-  if (target.port !== undefined || closed.length === 0) return answer;
-  return { ...answer, lines: [...answer.lines, `  ${why}: tcp ${closed.join(", ")}`] };
+    return resultMaker(from, MACHINES, target)("dropped", why);
+  const result = toMachines(from, target);
+  if (target.port !== undefined || closed.length === 0) return result;
+  return { ...result, lines: [...result.lines, `  ${why}: tcp ${closed.join(", ")}`] };
 }
 
-function toMachines(from: Member, { protocol, port }: Port): Answer {
-  const answer = answerer(from, MACHINES, { protocol, port });
+function toMachines(from: Member, { protocol, port }: Port): PortResult {
+  const result = resultMaker(from, MACHINES, { protocol, port });
   const { policy, name } = from;
-  if (policy.mode === undefined) return answer("allowed", `${name} is not protected`);
-  if (port === DNS_PORT) return answer("allowed", "every task may use DNS");
+  if (policy.mode === undefined) return result("allowed", `${name} is not protected`);
+  if (port === DNS_PORT) return result("allowed", "every task may use DNS");
   const number = protocol === "tcp" ? (port ?? 0) : 0;
-  if (hasAccess(policy, number)) return answer("allowed", `the clusterAccess of ${name} opens it`);
-  return answer(
+  if (hasAccess(policy, number)) return result("allowed", `the clusterAccess of ${name} opens it`);
+  return result(
     policy.mode === "enforce" ? "dropped" : "reported",
     `the clusterAccess of ${name} does not open ${port === undefined ? "all ports" : "it"}`,
     `fix for ${name}: ${accessAdvice(policy, accessFor(number))}`,
   );
 }
 
-function answerer(from: Member, to: string, { protocol, port }: Port) {
+function resultMaker(from: Member, to: string, { protocol, port }: Port) {
   const way = `${titleOf(from)} > ${to}: ${port === undefined ? "any port" : `${protocol} ${port}`}`;
-  return (outcome: Outcome, why: string, ...details: string[]): Answer => ({
+  return (outcome: Outcome, why: string, ...details: string[]): PortResult => ({
     outcome,
-    lines: [`${way} ${VERDICTS[outcome]}: ${why}`, ...details.map((line) => `  ${line}`)],
+    lines: [`${way} ${OUTCOME_TEXTS[outcome]}: ${why}`, ...details.map((line) => `  ${line}`)],
   });
 }

@@ -4,7 +4,7 @@ import { remarksOn } from "../../../lib/contracts/exposure-remarks";
 import { networksText, ownerOf, visitorsText, wayText } from "../../../lib/contracts/exposure-text";
 import type { Cluster } from "../clusters";
 import { networksOf } from "./rules";
-import type { Answer, Target } from "./task-question";
+import type { PortResult, Target } from "./task-question";
 
 /** The other end of a way, as `--from` names it. */
 export const OUTSIDE = "outside";
@@ -20,7 +20,7 @@ export function wayLines({ name, ways, sharedWays, hasOwnHosts }: Cluster, to?: 
 }
 
 /** A result for each way to the port of a task, or to any of its ports. */
-export function answersFromOutside({ ways }: Cluster, { name, protocol, port }: Target): Answer[] {
+export function resultsFromOutside({ ways }: Cluster, { name, protocol, port }: Target): PortResult[] {
   const found = ways.filter(
     (way) =>
       way.task === name && (port === undefined || (way.protocol === protocol && way.taskPort === port)),

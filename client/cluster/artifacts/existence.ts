@@ -5,10 +5,10 @@
 import { type AptRoute, type ArtifactRoute, repositoryRoot } from "../../../lib/contracts/artifact-route";
 import { attempt } from "../../../lib/contracts/attempt";
 import { parseImageName } from "../../../lib/contracts/image-name";
-import type { Answer, Dialogue } from "../../../lib/contracts/registry-client";
+import type { RegistryResponse, Dialogue } from "../../../lib/contracts/registry-client";
 import { isSimulation } from "../../../lib/contracts/simulated-shell";
 import { storedLogins } from "../../../lib/contracts/lookup/local-builders";
-import { askForStatus } from "../../../lib/contracts/lookup/registry";
+import { fetchStatus } from "../../../lib/contracts/lookup/registry";
 import { converse } from "../../../lib/contracts/lookup/requests";
 import { indexUrls, listedPackages } from "./package-index";
 
@@ -28,45 +28,45 @@ export interface Source {
 export function lookUp(sources: readonly Source[], env = process.env): Existence[] {
   if (env.CDKTF_MESOS_IMAGE_LOOKUP === "off" || isSimulation(env)) return sources.map(() => "possible");
   const loginFor = storedLogins(env);
-  const questions = sources.map(({ route, codenames = [] }): Dialogue<Existence>[] => {
-    if (route.kind === "apt") return codenames.map((codename) => askRepository(route, codename));
-    if (route.kind === "download") return [askForFiles([route.url])];
-    return route.kind === "image" ? [askForImage(route.image, loginFor)] : [];
+  const queries = sources.map(({ route, codenames = [] }): Dialogue<Existence>[] => {
+    if (route.kind === "apt") return codenames.map((codename) => queryRepository(route, codename));
+    if (route.kind === "download") return [queryFiles([route.url])];
+    return route.kind === "image" ? [queryImage(route.image, loginFor)] : [];
   });
-  const answers = converse(questions.flat(), env);
-  return questions.map(({ length }) => {
-    const own = answers.splice(0, length);
+  const results = converse(queries.flat(), env);
+  return queries.map(({ length }) => {
+    const own = results.splice(0, length);
     return own.find((one) => one !== "missing") ?? own[0] ?? "possible";
   });
 }
 
-function* askForImage(image: string, loginFor: ReturnType<typeof storedLogins>): Dialogue<Existence> {
-  const { status, hasLoggedIn } = yield* askForStatus(parseImageName(image), loginFor);
+function* queryImage(image: string, loginFor: ReturnType<typeof storedLogins>): Dialogue<Existence> {
+  const { status, hasLoggedIn } = yield* fetchStatus(parseImageName(image), loginFor);
   if (status !== 404) return "possible";
   return hasLoggedIn ? "missing" : "hidden";
 }
 
 /** Whether all of these files are missing. It gets only their first bytes, because some servers answer HEAD with 404. */
-function* askForFiles(urls: readonly string[]): Dialogue<Existence> {
+function* queryFiles(urls: readonly string[]): Dialogue<Existence> {
   for (const url of urls) if (!isGone(yield { url, headers: ["Range: bytes=0-0"] })) return "possible";
   return "missing";
 }
 
-function* askRepository(route: AptRoute, codename: string): Dialogue<Existence> {
+function* queryRepository(route: AptRoute, codename: string): Dialogue<Existence> {
   for (const url of indexUrls(route, codename)) {
-    const answer = yield { url, headers: [], isBinary: true };
-    if (isGone(answer)) continue;
+    const response = yield { url, headers: [], isBinary: true };
+    if (isGone(response)) continue;
     // A proxy may answer with a page of its own.
-    const isIndex = answer.status === 200 && (url.endsWith(".gz") || /^Package: /m.test(answer.body));
-    const body = Buffer.from(answer.body, "latin1");
+    const isIndex = response.status === 200 && (url.endsWith(".gz") || /^Package: /m.test(response.body));
+    const body = Buffer.from(response.body, "latin1");
     const listed = isIndex ? attempt(() => listedPackages(route, codename, { url, body })) : undefined;
     return listed?.length === 0 ? "missing" : "possible";
   }
   // apt also reads indexes with other compressions.
   const folder = `${repositoryRoot(route, codename)}dists/${codename}`;
-  return yield* askForFiles([`${folder}/InRelease`, `${folder}/Release`]);
+  return yield* queryFiles([`${folder}/InRelease`, `${folder}/Release`]);
 }
 
-function isGone({ status }: Answer): boolean {
+function isGone({ status }: RegistryResponse): boolean {
   return status === 404 || status === 410;
 }

@@ -46,29 +46,29 @@ export class Inspector implements PackageReader, ImageReader {
 
   /** The machine's programs, after another try of the signed and pinned routes if its boot has left one out. Null in a rehearsal. */
   public async installed(routes: ArtifactRoutes): Promise<Inventory | null> {
-    const found = await this.ask<Inventory | null>("installed");
+    const found = await this.query<Inventory | null>("installed");
     const isComplete = Object.values(found?.artifacts ?? {}).every(({ source }) => source !== "");
-    return isComplete ? found : this.ask("retry", JSON.stringify(routes));
+    return isComplete ? found : this.query("retry", JSON.stringify(routes));
   }
 
   public async indexes(urls: readonly string[]): ReturnType<PackageReader["indexes"]> {
-    const found = await this.ask<Record<string, string>>("indexes", ...urls);
+    const found = await this.query<Record<string, string>>("indexes", ...urls);
     return new Map(Object.entries(found).map(([url, text]) => [url, Buffer.from(text, "base64")]));
   }
 
   public package(url: string): ReturnType<PackageReader["package"]> {
-    return this.ask("package", url);
+    return this.query("package", url);
   }
 
   public image(image: string): ReturnType<ImageReader["image"]> {
-    return this.ask("image", image);
+    return this.query("image", image);
   }
 
-  private async ask<Answer>(...args: string[]): Promise<Answer> {
+  private async query<Result>(...args: string[]): Promise<Result> {
     const input = fs.readFileSync(path.join(__dirname, "../bin/inspect-artifacts"));
-    const outcome = await this.machine.runPatiently(`sudo bash -s -- ${args.map(shellWord).join(" ")}`, {
+    const outcome = await this.machine.runWhenUp(`sudo bash -s -- ${args.map(shellWord).join(" ")}`, {
       input,
     });
-    return JSON.parse(outputOf(outcome, "the look at Mesos and Weave")) as Answer;
+    return JSON.parse(outputOf(outcome, "the look at Mesos and Weave")) as Result;
   }
 }

@@ -1,12 +1,13 @@
 /** Decides which image of Weave all machines of a cluster get. */
 import type { ImageReader } from "./inspector";
-import { type Decision, forNewMachines, keptByLiveMachines, noSource, type Subject } from "./lock-package";
+import { type Decision, forNewMachines, liveMachinesWarning, noSource, type Subject } from "./lock-package";
 
 /** Keeps the first master's image if it is from one of the routes. Otherwise it takes the first image that the master can download. */
 export async function lockImage(subject: Subject, reader: ImageReader): Promise<Decision> {
   const { title, installed } = subject;
-  const kept = imagesOf(subject).find((image) => installed.source === `image ${image}`);
-  if (kept !== undefined) return lockedImage(subject, installed.identity, installed.pin || kept);
+  const installedImage = imagesOf(subject).find((image) => installed.source === `image ${image}`);
+  if (installedImage !== undefined)
+    return lockedImage(subject, installed.identity, installed.pin || installedImage);
   const failures: string[] = [];
   for (const image of imagesOf(subject)) {
     const found = await reader.image(image);
@@ -16,7 +17,7 @@ export async function lockImage(subject: Subject, reader: ImageReader): Promise<
     }
     const pinned = found.digest && !image.includes("@") ? `${image}@${found.digest}` : image;
     const { entry, lines } = lockedImage(subject, found.identity, pinned);
-    const warning = keptByLiveMachines(`${title} by ${installed.source}`);
+    const warning = liveMachinesWarning(`${title} by ${installed.source}`);
     return { entry, lines: found.identity === installed.identity ? lines : [...lines, warning] };
   }
   const { entry, lines } = lockedImage(subject, installed.identity);

@@ -85,7 +85,7 @@ async function chooseAnew(subject: Subject, codename: string, reader: PackageRea
     if (installed.failures) lines.unshift(`${title} has no signed source that works: ${installed.failures}`);
     lines.push(`its SHA-256 is ${sha256}; the state records that, and every machine checks it`);
   }
-  if (had && had !== identity) lines.push(keptByLiveMachines(`${title} ${had}`));
+  if (had && had !== identity) lines.push(liveMachinesWarning(`${title} ${had}`));
   return { entry: { identity, description, routes: pinsOf([chosen, ...listed, ...files], identity) }, lines };
 }
 
@@ -101,7 +101,7 @@ export function forNewMachines(problem: string): string {
 }
 
 /** The line for machines that keep another version than new ones get. */
-export function keptByLiveMachines(description: string): string {
+export function liveMachinesWarning(description: string): string {
   return `warning: only new machines get that; those that are set up keep ${description}`;
 }
 

@@ -4,7 +4,7 @@ import type { DeployedCluster } from "../deployed-cluster";
 import { machineName } from "../machine-names";
 import { oldFormats } from "../old-formats";
 import { missingProgram } from "../ssh/run";
-import { type Ask, Masters } from "./masters";
+import { type SendRequest, Masters } from "./masters";
 import { overSsh } from "./over-ssh";
 import { LauncherError, type Listeners } from "./session";
 import { overSessions } from "./sessions";
@@ -28,7 +28,7 @@ export function mastersOf(cluster: DeployedCluster, { isDetached = false } = {})
 }
 
 /** A master without the launcher's interface may still have the launcher of an earlier release. */
-function sender(cluster: DeployedCluster, isDetached: boolean): Ask {
+function sender(cluster: DeployedCluster, isDetached: boolean): SendRequest {
   const send = overSessions(overSsh(cluster, { isDetached }));
   return (host, request, params, listeners) =>
     send(host, request, params, listeners).catch((error: LauncherError) => {
@@ -48,7 +48,7 @@ export function forgetSessions(): void {
  * @throws NotDeployed with the fix, if that master has no launcher
  * @throws LauncherError
  */
-export async function askAny<Name extends RequestName>(
+export async function requestAny<Name extends RequestName>(
   cluster: DeployedCluster,
   request: Name,
   params: ParamsOf<Name>,
@@ -71,16 +71,16 @@ export async function askAny<Name extends RequestName>(
  * @param withoutLauncher the result of a master without one, as in a cluster without tasks
  * @throws Error if none answers
  */
-export async function askEach<Name extends "images" | "pins">(
+export async function queryEach<Name extends "images" | "pins">(
   cluster: DeployedCluster,
   request: Name,
   withoutLauncher: ResultOf<Name>,
 ): Promise<ResultOf<Name>[]> {
-  const answers = await mastersOf(cluster).each(request, {} as ParamsOf<Name>);
-  const results = answers.flatMap((one) =>
+  const responses = await mastersOf(cluster).each(request, {} as ParamsOf<Name>);
+  const results = responses.flatMap((one) =>
     one.error === undefined ? [one.result] : one.error.code === "no-launcher" ? [withoutLauncher] : [],
   );
   if (results.length > 0) return results;
-  const errors = answers.map(({ host, error }) => `${machineName(cluster, host)}: ${error?.message}`);
+  const errors = responses.map(({ host, error }) => `${machineName(cluster, host)}: ${error?.message}`);
   throw new Error(`no master could be queried: ${errors.join("; ")}`);
 }

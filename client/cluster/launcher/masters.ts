@@ -3,10 +3,13 @@ import { COMMAND } from "../../terminal/print";
 import { LauncherError, type Listeners } from "./session";
 
 /** Sends a request to the launcher of one master. @throws LauncherError */
-export type Ask = <Name extends RequestName>(host: string, ...call: Call<Name>) => Promise<ResultOf<Name>>;
+export type SendRequest = <Name extends RequestName>(
+  host: string,
+  ...call: Call<Name>
+) => Promise<ResultOf<Name>>;
 
 /** The response of one master. */
-export type Answer<Result> =
+export type LauncherResponse<Result> =
   | { readonly host: string; readonly result: Result; readonly error?: undefined }
   | { readonly host: string; readonly result?: undefined; readonly error: LauncherError };
 
@@ -25,7 +28,7 @@ export class Masters {
 
   constructor(
     public readonly hosts: readonly string[],
-    public readonly on: Ask,
+    public readonly on: SendRequest,
     /** Gives the name of a host, for messages. */
     public readonly nameOf: NameOf = (host) => host,
   ) {}
@@ -38,17 +41,17 @@ export class Masters {
   public async any<Name extends RequestName>(...call: Call<Name>): Promise<ResultOf<Name>> {
     const errors: LauncherError[] = [];
     for (const host of this.hosts) {
-      const answer = await this.answerOf(host, ...call);
-      if (answer.error === undefined) return answer.result;
-      errors.push(answer.error);
-      if (!answer.error.isMissed) break;
+      const response = await this.responseOf(host, ...call);
+      if (response.error === undefined) return response.result;
+      errors.push(response.error);
+      if (!response.error.isMissed) break;
     }
     throw joined(errors, this.nameOf, this.hasChanged);
   }
 
   /** Sends to all masters at once, and returns the result or the error of each. */
-  public each<Name extends RequestName>(...call: Call<Name>): Promise<Answer<ResultOf<Name>>[]> {
-    return Promise.all(this.hosts.map((host) => this.answerOf(host, ...call)));
+  public each<Name extends RequestName>(...call: Call<Name>): Promise<LauncherResponse<ResultOf<Name>>[]> {
+    return Promise.all(this.hosts.map((host) => this.responseOf(host, ...call)));
   }
 
   /**
@@ -71,7 +74,7 @@ export class Masters {
     const inOrder = (...first: string[]): Masters =>
       this.only([...new Set([...first, ...this.hosts.filter((host) => !missed.includes(host)), ...missed])]);
     for (const host of this.hosts) {
-      const { result, error } = await this.answerOf(host, "is-leading", {});
+      const { result, error } = await this.responseOf(host, "is-leading", {});
       if (result) return inOrder(host);
       if (error?.isMissed) missed.push(host);
     }
@@ -84,10 +87,10 @@ export class Masters {
   }
 
   /** Sends to one master, and returns its result or its error. */
-  public async answerOf<Name extends RequestName>(
+  public async responseOf<Name extends RequestName>(
     host: string,
     ...call: Call<Name>
-  ): Promise<Answer<ResultOf<Name>>> {
+  ): Promise<LauncherResponse<ResultOf<Name>>> {
     try {
       return { host, result: await this.on(host, ...call) };
     } catch (error) {
@@ -99,19 +102,19 @@ export class Masters {
 
 /** The outcome of `all` for these responses. */
 export function settled<Result>(
-  answers: readonly Answer<Result>[],
+  responses: readonly LauncherResponse<Result>[],
   nameOf: NameOf,
 ): { results: Result[]; missed: string[] } {
-  const errors = answers.flatMap(({ error }) => error ?? []);
+  const errors = responses.flatMap(({ error }) => error ?? []);
   const failures = errors.filter(({ isMissed }) => !isMissed);
   if (failures.length > 0) throw joined(failures, nameOf);
   const lost = errors.find(({ code }) => code === "lost");
-  if (errors.length === answers.length && lost !== undefined) {
+  if (errors.length === responses.length && lost !== undefined) {
     const doubt = `the connection broke before the answer, so it is not known whether the change was made; to check, run: npx ${COMMAND} status`;
     throw new LauncherError(lost.host, lost.code, `${nameOf(lost.host)}: ${lost.message}; ${doubt}`);
   }
-  if (errors.length === answers.length) throw joined(errors, nameOf);
-  return { results: resultsOf(answers), missed: errors.map(({ host }) => nameOf(host)) };
+  if (errors.length === responses.length) throw joined(errors, nameOf);
+  return { results: resultsOf(responses), missed: errors.map(({ host }) => nameOf(host)) };
 }
 
 function joined(errors: readonly LauncherError[], nameOf: NameOf, hasChanged = false): LauncherError {
@@ -125,6 +128,6 @@ function joined(errors: readonly LauncherError[], nameOf: NameOf, hasChanged = f
 }
 
 /** The results of the masters that have one. */
-export function resultsOf<Result>(answers: readonly Answer<Result>[]): Result[] {
-  return answers.flatMap((one) => (one.error === undefined ? [one.result] : []));
+export function resultsOf<Result>(responses: readonly LauncherResponse<Result>[]): Result[] {
+  return responses.flatMap((one) => (one.error === undefined ? [one.result] : []));
 }

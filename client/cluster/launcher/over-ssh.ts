@@ -14,11 +14,12 @@ import type { OpenChannel } from "./session";
 export function overSsh(cluster: DeployedCluster, { isDetached = false } = {}): OpenChannel {
   return (host, to) => {
     let ssh: ChildProcessWithoutNullStreams | undefined;
-    let [isHeld, isClosed, early] = [true, false, ""];
+    let [keepsProcessAlive, isClosed, early] = [true, false, ""];
     const apply = (): void => {
       if (ssh === undefined) return;
       if (isClosed) ssh.stdin.end();
-      for (const handle of [ssh, ...(ssh.stdio.slice(0, 3) as Socket[])]) handle[isHeld ? "ref" : "unref"]();
+      for (const handle of [ssh, ...(ssh.stdio.slice(0, 3) as Socket[])])
+        handle[keepsProcessAlive ? "ref" : "unref"]();
     };
     const onStart = (started: ChildProcessWithoutNullStreams): void => {
       ssh = started;
@@ -37,7 +38,7 @@ export function overSsh(cluster: DeployedCluster, { isDetached = false } = {}): 
     return {
       write: (text) => void (ssh === undefined ? (early += text) : ssh.stdin.write(text)),
       close: () => ((isClosed = true), apply()),
-      hold: (held) => ((isHeld = held), apply()),
+      keepProcessAlive: (isNeeded) => ((keepsProcessAlive = isNeeded), apply()),
     };
   };
 }

@@ -59,7 +59,7 @@ export interface Channel {
   /** Ends the input. */
   close(): void;
   /** Whether the channel keeps this process alive. */
-  hold?(isHeld: boolean): void;
+  keepProcessAlive?(isNeeded: boolean): void;
 }
 
 export interface ChannelListener {
@@ -115,7 +115,7 @@ export class Session {
   }
 
   /** @throws LauncherError */
-  public ask<Name extends RequestName>(
+  public request<Name extends RequestName>(
     request: Name,
     params: ParamsOf<Name>,
     listeners: Listeners<Name> = {},
@@ -150,10 +150,10 @@ export class Session {
       pending.line += line;
       if (this.isReady || this.isRepeatable(request)) this.channel.write(line);
     };
-    const answer = new Promise<ResultOf<Name>>((resolve, reject) =>
+    const response = new Promise<ResultOf<Name>>((resolve, reject) =>
       this.pending.set(id, { line: "", listeners, resolve, reject }),
     );
-    this.channel.hold?.(true);
+    this.channel.keepProcessAlive?.(true);
     send({
       id,
       format: FORMAT,
@@ -166,7 +166,7 @@ export class Session {
     if (signal?.aborted) cancel();
     signal?.addEventListener("abort", cancel);
     const beat = silenceSec && setInterval(() => this.channel.write("\n"), (silenceSec * 1000) / 6).unref();
-    return answer.finally(() => {
+    return response.finally(() => {
       clearInterval(beat);
       signal?.removeEventListener("abort", cancel);
     });
@@ -194,13 +194,13 @@ export class Session {
       pending.reject(error);
     }
     this.pending.delete(id);
-    this.channel.hold?.(!this.isIdle);
+    this.channel.keepProcessAlive?.(!this.isIdle);
   }
 
   private fail(error: LauncherError): void {
     this.end ??= error;
     for (const { reject } of this.pending.values()) reject(error);
     this.pending.clear();
-    this.channel.hold?.(false);
+    this.channel.keepProcessAlive?.(false);
   }
 }

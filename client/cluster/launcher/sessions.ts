@@ -1,5 +1,5 @@
 import type { RequestName } from "../../../machines/protocol/requests";
-import type { Ask } from "./masters";
+import type { SendRequest } from "./masters";
 import { type OpenChannel, Session } from "./session";
 
 /** The requests of everyday commands that change nothing, so they are safe to repeat. */
@@ -39,7 +39,7 @@ interface Rest {
 }
 
 /** Sends requests through one session with each master. It opens a new one when that has ended. Nobody needs to close them. */
-export function overSessions(open: OpenChannel): Ask {
+export function overSessions(open: OpenChannel): SendRequest {
   const sessions = new Map<string, Session>();
   const idle = new Map<Session, Rest>();
   const pings = new WeakMap<Session, Promise<unknown>>();
@@ -62,7 +62,7 @@ export function overSessions(open: OpenChannel): Ask {
       else if (!isRead(request) && !(rest.isFresh && restMs < FRESH_MS))
         pings.set(
           known,
-          known.ask("ping", {}).catch(() => drop(known)),
+          known.request("ping", {}).catch(() => drop(known)),
         );
     }
     // It may be the ping of another change, such as a record that nobody awaits.
@@ -72,16 +72,16 @@ export function overSessions(open: OpenChannel): Ask {
     return session;
   };
 
-  const ask: Ask = async (host, request, params, listeners) => {
+  const send: SendRequest = async (host, request, params, listeners) => {
     const session = await sessionWith(host, request);
     const heard = session.linesReceived;
     try {
-      return await session.ask(request, params, listeners);
+      return await session.request(request, params, listeners);
     } catch (error) {
       const wasStale = heard > 0 && session.linesReceived === heard;
       if (!wasStale || !isRead(request) || listeners?.signal?.aborted) throw error;
       drop(session);
-      return await ask(host, request, params, listeners);
+      return await send(host, request, params, listeners);
     } finally {
       if (session.isIdle && !idle.has(session)) {
         const timer = setTimeout(() => (session.isIdle ? drop(session) : idle.delete(session)), IDLE_MS);
@@ -91,5 +91,5 @@ export function overSessions(open: OpenChannel): Ask {
       }
     }
   };
-  return ask;
+  return send;
 }

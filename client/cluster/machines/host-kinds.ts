@@ -4,7 +4,7 @@ import { HAS_LAUNCHER } from "../launcher/entry-point";
 import { onEach } from "../ssh/run";
 
 /** The result of asking a host which cluster it belongs to. */
-export interface HostAnswer {
+export interface HostKindResult {
   readonly host: string;
   /** A `blank` host is no node at all, and a `foreign` one belongs to another cluster. */
   readonly kind: "node" | "blank" | "foreign" | "unreachable";
@@ -16,10 +16,10 @@ export interface HostAnswer {
 const COMMAND = `if ${HAS_LAUNCHER}; then echo launcher; fi; if [ -e ${NODE_ENV_PATH} ]; then grep ^CLUSTER_NAME= ${NODE_ENV_PATH}; fi`;
 
 /** Asks hosts whether they are nodes of the cluster. It changes nothing there. */
-export async function askHostKinds(
+export async function queryHostKinds(
   cluster: DeployedCluster,
   hosts: readonly string[],
-): Promise<HostAnswer[]> {
+): Promise<HostKindResult[]> {
   return (await onEach(cluster, hosts, COMMAND)).map(({ host, status, stdout, stderr }) => {
     const problem = stderr.split("\n").at(-1) || `${NODE_ENV_PATH} is damaged`;
     if (status !== 0) return { host, kind: "unreachable", detail: problem };

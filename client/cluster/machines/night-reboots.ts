@@ -25,14 +25,14 @@ export async function rebootRemarks(cluster: DeployedCluster): Promise<string[]>
 }
 
 /** Suspends the nightly reboots for half an hour, and waits for a machine that is being rebooted. */
-export async function holdReboots(cluster: DeployedCluster, say: (line: string) => void): Promise<void> {
+export async function suspendReboots(cluster: DeployedCluster, say: (line: string) => void): Promise<void> {
   for (let tries = 0; (await onFirstMaster(cluster, "hold"))?.status === IS_REBOOTING; tries++) {
     if (tries === 0) say("waiting for a machine that the cluster is rebooting for updates");
     await sleep(POLL_MS);
   }
 }
 
-async function onFirstMaster(cluster: DeployedCluster, words: string): Promise<RemoteRun | undefined> {
+async function onFirstMaster(cluster: DeployedCluster, args: string): Promise<RemoteRun | undefined> {
   if (cluster.rebootHours === undefined) return undefined;
-  return (await onEach(cluster, cluster.masters.slice(0, 1), `sudo ${ORDER_REBOOTS} ${words}`))[0];
+  return (await onEach(cluster, cluster.masters.slice(0, 1), `sudo ${ORDER_REBOOTS} ${args}`))[0];
 }

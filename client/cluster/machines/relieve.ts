@@ -26,5 +26,5 @@ async function runForAgent(
   const [own] = await onEach(cluster, [host], PRIVATE_ADDRESS);
   const address = own?.stdout.trim() || host;
   for (const master of cluster.masters)
-    if ((await mastersOf(cluster).answerOf(master, request, { address })).error === undefined) return;
+    if ((await mastersOf(cluster).responseOf(master, request, { address })).error === undefined) return;
 }

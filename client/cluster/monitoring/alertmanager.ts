@@ -1,8 +1,8 @@
 import { ALERTMANAGER_PORT, ALERTS_TASK, HEARTBEAT } from "../../../lib/contracts/monitoring-names";
 import { COMMAND } from "../../terminal/print";
 import type { DeployedCluster } from "../deployed-cluster";
-import { firstToAnswer } from "../ssh/run";
-import { type AskService, serviceThrough } from "./ask-service";
+import { firstReachable } from "../ssh/run";
+import { type ServiceClient, serviceThrough } from "./service-client";
 
 export { HEARTBEAT };
 
@@ -17,11 +17,16 @@ export interface SentAlert {
 }
 
 /** A client for Alertmanager. Each call returns at least one response, or throws an Error with the fix. */
-export function alertmanagerOf(cluster: DeployedCluster): AskService {
-  const ask = serviceThrough(cluster, firstToAnswer(cluster, cluster.agents), ALERTS_TASK, ALERTMANAGER_PORT);
+export function alertmanagerOf(cluster: DeployedCluster): ServiceClient {
+  const client = serviceThrough(
+    cluster,
+    firstReachable(cluster, cluster.agents),
+    ALERTS_TASK,
+    ALERTMANAGER_PORT,
+  );
   return (request) => {
-    const answers = ask(request);
-    if (answers.length > 0) return answers;
+    const responses = client(request);
+    if (responses.length > 0) return responses;
     throw new Error(
       `${ALERTS_TASK} does not answer; it runs only if the monitoring has 'alerts'. To see its state, run: npx ${COMMAND} status`,
     );
@@ -29,6 +34,6 @@ export function alertmanagerOf(cluster: DeployedCluster): AskService {
 }
 
 /** The alerts that fire now. */
-export function sentAlerts(ask: AskService): SentAlert[] {
-  return JSON.parse(ask({ path: "/api/v2/alerts" })[0] as string) as SentAlert[];
+export function sentAlerts(client: ServiceClient): SentAlert[] {
+  return JSON.parse(client({ path: "/api/v2/alerts" })[0] as string) as SentAlert[];
 }

@@ -1,6 +1,6 @@
 import { localTime } from "../../terminal/past-time";
 import { HEARTBEAT, TEST } from "./alertmanager";
-import type { AskService } from "./ask-service";
+import type { ServiceClient } from "./service-client";
 
 /** The subject of a silence that covers all alerts. */
 export const ALL = "all";
@@ -24,8 +24,8 @@ export interface NewSilence {
 }
 
 /** The silences that have not ended. */
-export function silences(ask: AskService): Silence[] {
-  const all = JSON.parse(ask({ path: "/api/v2/silences" })[0] as string) as Silence[];
+export function silences(client: ServiceClient): Silence[] {
+  const all = JSON.parse(client({ path: "/api/v2/silences" })[0] as string) as Silence[];
   return all.filter(({ status }) => status.state !== "expired");
 }
 
@@ -40,8 +40,8 @@ export function silenceLine({ comment, endsAt, createdBy }: Omit<Silence, "id" |
  *
  * @returns a line for people
  */
-export function silence(ask: AskService, { what, seconds, by }: NewSilence): string {
-  const earlier = silences(ask).filter(({ comment, createdBy }) => comment === what && createdBy === by);
+export function silence(client: ServiceClient, { what, seconds, by }: NewSilence): string {
+  const earlier = silences(client).filter(({ comment, createdBy }) => comment === what && createdBy === by);
   const matchers = [
     what === ALL
       ? { name: "alertname", value: ".+", isRegex: true }
@@ -53,8 +53,8 @@ export function silence(ask: AskService, { what, seconds, by }: NewSilence): str
     new Date(Date.now() + offset * 1000).toISOString(),
   ) as [string, string];
   const made = { matchers, startsAt, endsAt, comment: what, createdBy: by };
-  ask({ path: "/api/v2/silences", body: made });
-  for (const one of earlier) end(ask, one);
+  client({ path: "/api/v2/silences", body: made });
+  for (const one of earlier) end(client, one);
   return silenceLine(made);
 }
 
@@ -63,12 +63,12 @@ export function silence(ask: AskService, { what, seconds, by }: NewSilence): str
  *
  * @returns their number
  */
-export function endSilences(ask: AskService, what: string): number {
-  const ending = silences(ask).filter(({ comment }) => what === ALL || comment === what);
-  for (const one of ending) end(ask, one);
+export function endSilences(client: ServiceClient, what: string): number {
+  const ending = silences(client).filter(({ comment }) => what === ALL || comment === what);
+  for (const one of ending) end(client, one);
   return ending.length;
 }
 
-function end(ask: AskService, { id }: Silence): void {
-  ask({ method: "DELETE", path: `/api/v2/silence/${id}` });
+function end(client: ServiceClient, { id }: Silence): void {
+  client({ method: "DELETE", path: `/api/v2/silence/${id}` });
 }

@@ -1,20 +1,25 @@
 /** Stops a first deploy whose machines could not install Mesos, Weave or Node. */
 import type { ArtifactRoute } from "../../../lib/contracts/artifact-route";
 import { EXIT_CODES } from "../../../machines/protocol/exit-codes";
-import type { StepInputs } from "../../../lib/contracts/provisioner-inputs";
+import type { ProvisionerInputs } from "../../../lib/contracts/provisioner-inputs";
 import { lookUp, SKIP_ADVICE } from "../artifacts/existence";
 
 const PROGRAMS = { mesos: "Mesos", weaveImages: "Weave", node: "Node" } as const;
 
 /** @throws Error if every source of a program says that it does not exist */
-export function checkDownloads({ path, isNew, routes, codenames }: StepInputs["check-downloads"]): void {
+export function checkDownloads({
+  path,
+  isNew,
+  routes,
+  codenames,
+}: ProvisionerInputs["check-downloads"]): void {
   if (!isNew) return;
   const names = Object.keys(PROGRAMS) as (keyof typeof PROGRAMS)[];
   const sources = names.flatMap((name) => (routes[name] ?? []).map((route) => ({ name, route, codenames })));
-  const answers = lookUp(sources);
+  const results = lookUp(sources);
   const refusals = names.flatMap((name) => {
     const own = sources.filter((one) => one.name === name);
-    if (own.length === 0 || own.some((one) => answers[sources.indexOf(one)] !== "missing")) return [];
+    if (own.length === 0 || own.some((one) => results[sources.indexOf(one)] !== "missing")) return [];
     return [
       `${path}: 'artifacts.${name}' must have a source of ${PROGRAMS[name]} that exists, but each says that it does not:`,
       ...new Set(own.map(({ route }) => `  ${described(route)}`)),

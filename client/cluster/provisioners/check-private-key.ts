@@ -3,16 +3,19 @@ import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { StepInputs } from "../../../lib/contracts/provisioner-inputs";
+import type { ProvisionerInputs } from "../../../lib/contracts/provisioner-inputs";
 import { expandHome, readKey } from "../../ssh-keys/read-key";
-import { findHeld } from "../../ssh-keys/user-agents";
+import { findAgentKey } from "../../ssh-keys/user-agents";
 import { progress } from "../../terminal/print";
 import { isAgentKey, loadKey, refuseForeignKeys, requireInAgent, requireOpenSsh } from "./keys";
 
 /** The same deploy may write the key. */
 const WAIT_SEC = 30;
 
-export async function checkPrivateKey({ file, others = [] }: StepInputs["check-private-key"]): Promise<void> {
+export async function checkPrivateKey({
+  file,
+  others = [],
+}: ProvisionerInputs["check-private-key"]): Promise<void> {
   requireOpenSsh();
   checkUser();
   for (const one of [file, ...others]) {
@@ -33,7 +36,7 @@ export async function checkPrivateKey({ file, others = [] }: StepInputs["check-p
 async function awaitFile(file: string): Promise<void> {
   for (let waited = 0; waited < WAIT_SEC && !fs.existsSync(expandHome(file)); waited++) {
     const half = readKey(file);
-    if (half !== undefined && findHeld(half, [process.env.SSH_AUTH_SOCK])) return;
+    if (half !== undefined && findAgentKey(half, [process.env.SSH_AUTH_SOCK])) return;
     if (waited === 0) progress(`waiting ${WAIT_SEC} seconds for the private key file ${file} to appear`);
     await sleep(1_000);
   }

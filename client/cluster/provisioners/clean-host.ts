@@ -2,7 +2,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { FOLDER_UNIT, NODE_ENV_PATH } from "../../../lib/contracts/file-paths";
-import type { StepInputs } from "../../../lib/contracts/provisioner-inputs";
+import type { ProvisionerInputs } from "../../../lib/contracts/provisioner-inputs";
 import { progress } from "../../terminal/print";
 import { type Machine, type Outcome, wasReplaced } from "../ssh/machine";
 import { recordFile } from "../ssh/records";
@@ -19,7 +19,7 @@ const FOREIGN = 90;
 
 const IS_USED = `[ -e /etc/systemd/system/${FOLDER_UNIT} ] || sudo test -e /etc/cdktf-mesos/secrets/cluster || grep -qsx mesos-executor /proc/[0-9]*/comm`;
 
-export async function cleanHost({ access, root, clusters }: StepInputs["clean-host"]): Promise<void> {
+export async function cleanHost({ access, root, clusters }: ProvisionerInputs["clean-host"]): Promise<void> {
   const host = await connectOne(access);
   const { address, name } = host;
   const script = `${root}/bin/remove-node`;

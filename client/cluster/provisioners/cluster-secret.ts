@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import * as fs from "node:fs";
 import { sha256 } from "../../../lib/contracts/hash";
-import type { StepInputs } from "../../../lib/contracts/provisioner-inputs";
+import type { ProvisionerInputs } from "../../../lib/contracts/provisioner-inputs";
 import { textOf } from "../../ssh-keys/read-key";
 import { print, progress } from "../../terminal/print";
 import { writeSecretFile } from "../state-copy/notes";
@@ -13,14 +13,14 @@ function isMissing(file: string): boolean {
 }
 
 /** `generated-secret.ts` in the library describes the format. */
-export function generateSecret({ file, isNeeded, recordId }: StepInputs["generate-secret"]): void {
+export function generateSecret({ file, isNeeded, recordId }: ProvisionerInputs["generate-secret"]): void {
   if (!isNeeded || !isMissing(file)) return;
   const random = randomBytes(28).toString("hex");
   const sum = sha256(`${recordId}${random}`);
   writeSecretFile(file, `${random}${sum.slice(0, 8)}\n`);
 }
 
-export function reportSecret({ file }: StepInputs["report-secret"]): void {
+export function reportSecret({ file }: ProvisionerInputs["report-secret"]): void {
   if (textOf(file) === "") return;
   print(
     `the cluster's passwords come from a new secret in ${file.split("/").slice(-2).join("/")}; ` +
@@ -28,7 +28,7 @@ export function reportSecret({ file }: StepInputs["report-secret"]): void {
   );
 }
 
-export function saveSecret({ file, isNeeded, secret }: StepInputs["save-secret"]): void {
+export function saveSecret({ file, isNeeded, secret }: ProvisionerInputs["save-secret"]): void {
   try {
     if (isNeeded && isMissing(file)) writeSecretFile(file, `${secret}\n`);
   } catch (error) {

@@ -1,5 +1,5 @@
-import type { StepAccess } from "../../../lib/contracts/provisioner-access";
-import type { StepInputs } from "../../../lib/contracts/provisioner-inputs";
+import type { ProvisionerAccess } from "../../../lib/contracts/provisioner-access";
+import type { ProvisionerInputs } from "../../../lib/contracts/provisioner-inputs";
 import type { Machine } from "../ssh/machine";
 import { checkKeys } from "./host-keys";
 import { isAgentKey, refuseForeignKeys, requireInAgent } from "./keys";
@@ -14,7 +14,7 @@ import { requireCurrentState } from "./mark-copy";
  * @throws Error with the fix, if a key cannot be used, or this apply must not change the cluster
  */
 export async function connect(
-  access: StepAccess,
+  access: ProvisionerAccess,
   { checksHostKeys = false, isPassive = false } = {},
 ): Promise<Machine[]> {
   const all = machinesOf(access, { shares: true });
@@ -33,7 +33,7 @@ export async function connectOne(...args: Parameters<typeof connect>): Promise<M
 export async function checkHostKeys({
   access,
   otherKeys = [],
-}: StepInputs["check-host-keys"]): Promise<void> {
+}: ProvisionerInputs["check-host-keys"]): Promise<void> {
   const all = machinesOf(access, { shares: false });
   await checkKeys(all);
   const bastionKey = all.bastion?.route.machine.keyFile;
@@ -45,5 +45,5 @@ export async function checkHostKeys({
   inAgent.forEach(requireInAgent);
   if (inAgent.length > 0) refuseForeignKeys([access.keyFile, ...files, ...otherKeys]);
   await requireCurrentState(access);
-  for (const machine of all.machines) await machine.awaitTurns(2);
+  for (const machine of all.machines) await machine.awaitTimeSlots(2);
 }

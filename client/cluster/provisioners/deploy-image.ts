@@ -9,7 +9,7 @@ import {
   PROMOTED_VARIABLE,
   type PromotedImages,
 } from "../../../lib/contracts/image-build";
-import type { StepInputs } from "../../../lib/contracts/provisioner-inputs";
+import type { ProvisionerInputs } from "../../../lib/contracts/provisioner-inputs";
 import { isOnPath } from "../../terminal/find-program";
 import { progress } from "../../terminal/print";
 import { shellWord } from "../../../lib/contracts/shell-word";
@@ -19,10 +19,15 @@ import { type Connection, withLaunchers } from "./deploy/connection";
 import type { Launchers } from "./deploy/launchers";
 import { Ecr } from "./ecr";
 import { whileRebooting } from "./reboots";
-import { inTurn, ownSeat, scratchFolder } from "./terraform-run";
+import { withRunLock, ownSlot, scratchFolder } from "./terraform-run";
 import { routine } from "./report";
 
-export function deployImage({ task, build, ecr, ...masters }: StepInputs["deploy-image"]): Promise<void> {
+export function deployImage({
+  task,
+  build,
+  ecr,
+  ...masters
+}: ProvisionerInputs["deploy-image"]): Promise<void> {
   return withLaunchers(masters, (connection) =>
     ecr
       ? pushToEcr(connection.launchers, build, ecr)
@@ -31,8 +36,8 @@ export function deployImage({ task, build, ecr, ...masters }: StepInputs["deploy
 }
 
 /** Runs a build under a lock on its files, which staging and production may both build. buildah would lose one of the tags. */
-export function inBuildTurn({ tag }: ImageBuild, build: () => Promise<void>): Promise<void> {
-  return inTurn(`build-${tag}`, build);
+export function withBuildLock({ tag }: ImageBuild, build: () => Promise<void>): Promise<void> {
+  return withRunLock(`build-${tag}`, build);
 }
 
 /** The image that `deploy --from` has chosen in place of a build. */
@@ -50,17 +55,17 @@ async function uploadToMasters(
   const image = `${FOLDER_REGISTRY}/${build.name}:${build.tag}`;
   const [name, promoted] = [path.basename(image), promotedImage(build)];
   const find = () => launchers.all("find-image", { image });
-  let answers = await find();
-  const isStored = () => answers.some((one) => one.isStored);
+  let responses = await find();
+  const isStored = () => responses.some((one) => one.isStored);
   if (!isStored()) {
-    await inBuildTurn(build, async () => {
+    await withBuildLock(build, async () => {
       // The lock's last holder may have stored it under another name.
-      answers = await find();
+      responses = await find();
       if (isStored()) return;
       if (promoted !== undefined && promoted.folder === undefined)
         throw new Error(`${name}: the masters no longer have the tested image; deploy again`);
       const folder = promoted?.folder ?? (await buildInto(scratchFolder(), image, build));
-      const master = (machines.find((_, index) => answers[index]?.isLeading) ?? machines[0]) as Machine;
+      const master = (machines.find((_, index) => responses[index]?.isLeading) ?? machines[0]) as Machine;
       await upload(launchers, { master, root, task, image, folder });
     });
   }
@@ -73,7 +78,7 @@ async function uploadToMasters(
       `${name}: the masters have another image of this version than the tested one; deploy again`,
     );
   // A new master learns of the earlier versions.
-  await launchers.all("retain-image", { image, versions: answers.flatMap(({ versions }) => versions) });
+  await launchers.all("retain-image", { image, versions: responses.flatMap(({ versions }) => versions) });
 }
 
 async function buildInto(folder: string, image: string, { files }: ImageBuild): Promise<string> {
@@ -117,8 +122,8 @@ async function upload(
     packed.push({ number, digest, file, bytes });
   }
   for (const { number, digest, file, bytes } of packed) {
-    const step = `uploading layer ${number}, ${Math.ceil(bytes / 1000)} kB`;
-    routine(`${name}: ${step}`, step);
+    const phase = `uploading layer ${number}, ${Math.ceil(bytes / 1000)} kB`;
+    routine(`${name}: ${phase}`, phase);
     const command = ["sudo", `${root}/bin/keep-images`, FORMAT_OPTION, "receive", digest]
       .map(shellWord)
       .join(" ");
@@ -160,20 +165,20 @@ async function pushToEcr(launchers: Launchers, build: ImageBuild, repository: Ec
   const builder = Builder.choose();
   // Attestations would be images without a tag, which stay when their image is deleted.
   const variables = { BUILDX_NO_DEFAULT_ATTESTATIONS: "1" };
-  const push = () => ecr.push(builder, image, scratchFolder(ownSeat()?.folder));
-  await inBuildTurn(build, () => builder.build(image, build.files, push, variables));
+  const push = () => ecr.push(builder, image, scratchFolder(ownSlot()?.folder));
+  await withBuildLock(build, () => builder.build(image, build.files, push, variables));
   routine(`${name}: pushed to Amazon ECR`);
   // A lifecycle policy of ECR could only count pushes, so a few failed deploys would expire the version that runs.
   try {
-    const answers = await launchers.each({ waits: false }, "known-images", {});
-    const kept = answers.flatMap(({ result, error }) => {
+    const responses = await launchers.each({ waits: false }, "known-images", {});
+    const retained = responses.flatMap(({ result, error }) => {
       if (error !== undefined) throw error;
       return result
         .filter((one) => one.startsWith(`${repository.url}:`))
         .map((one) => one.replace(/.*:/, ""));
     });
     // Masters that know no version are new, and cannot say what the agents run.
-    if (kept.length > 0) ecr.prune(kept);
+    if (retained.length > 0) ecr.prune(retained);
   } catch (error) {
     progress(`${name}: old versions stay in Amazon ECR until the next push: ${(error as Error).message}`);
   }

@@ -8,7 +8,7 @@ import { loginEnvironment, runAws } from "../aws-cli";
 import type { Builder } from "./builder";
 
 /** The images pushed last stay in any case: the new one, and three before it. */
-const NEWEST_KEPT = 4;
+const NEWEST_RETAINED = 4;
 /** The most that one request can delete. */
 const BATCH = 100;
 
@@ -19,7 +19,7 @@ export class Ecr {
   public has(tag: string): boolean {
     const { name, account } = this.repository;
     try {
-      this.ask("describe-images", "--image-ids", `imageTag=${tag}`);
+      this.request("describe-images", "--image-ids", `imageTag=${tag}`);
       return true;
     } catch (error) {
       const { message } = error as Error;
@@ -58,16 +58,16 @@ export class Ecr {
   }
 
   /** Deletes the versions that are neither among the newest nor retained. Tags that are no hashes are not ours. */
-  public prune(kept: readonly string[]): void {
-    const query = `sort_by(imageDetails, &imagePushedAt)[:-${NEWEST_KEPT}].imageTags[]`;
-    const tags = this.ask("describe-images", "--query", query) as string[];
-    const old = tags.filter((tag) => /^[0-9a-f]{16}$/.test(tag) && !kept.includes(tag)).slice(0, BATCH);
+  public prune(retained: readonly string[]): void {
+    const query = `sort_by(imageDetails, &imagePushedAt)[:-${NEWEST_RETAINED}].imageTags[]`;
+    const tags = this.request("describe-images", "--query", query) as string[];
+    const old = tags.filter((tag) => /^[0-9a-f]{16}$/.test(tag) && !retained.includes(tag)).slice(0, BATCH);
     if (old.length === 0) return;
-    this.ask("batch-delete-image", "--image-ids", ...old.map((tag) => `imageTag=${tag}`));
+    this.request("batch-delete-image", "--image-ids", ...old.map((tag) => `imageTag=${tag}`));
     progress(`${this.repository.name}: deleted old versions: ${old.join(" ")}`);
   }
 
-  private ask(...args: string[]): unknown {
+  private request(...args: string[]): unknown {
     const { account, name } = this.repository;
     return this.run(...args, "--registry-id", account, "--repository-name", name);
   }

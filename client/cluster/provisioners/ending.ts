@@ -1,6 +1,6 @@
 /** Terraform's error repeats the end of a failed provisioner's output. Without our command, the user reads that last. */
 import { INSTEAD } from "../../../lib/contracts/condition-marks";
-import { commandsAfter, type StepEvent } from "../../../machines/protocol/provisioner-events";
+import { commandsAfter, type ProvisionerEvent } from "../../../machines/protocol/provisioner-events";
 
 export const AGAIN = "when you have fixed the cause, run the same command again";
 
@@ -10,7 +10,7 @@ export const AGAIN = "when you have fixed the cause, run the same command again"
  *
  * @param message of the provisioner's error, which is printed before them
  */
-export function endingOf(events: readonly StepEvent[], message = ""): string[] {
+export function endingOf(events: readonly ProvisionerEvent[], message = ""): string[] {
   const lastLine = message.split("\n").at(-1)?.trim() ?? "";
   if (Object.values(INSTEAD).includes(lastLine)) return [];
   const failure = events.find((one) => one.failure !== undefined)?.failure;

@@ -1,7 +1,7 @@
 /** Waits for machines that boot, and checks or records their host keys. Terraform would wait as long for one that shows another key. */
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { type Machine, type Outcome, reasonOf, TURNED_AWAY } from "../ssh/machine";
+import { type Machine, type Outcome, reasonOf, DROPPED } from "../ssh/machine";
 import {
   keysIn,
   recordedKeys,
@@ -14,7 +14,7 @@ import {
   writeRecord,
 } from "../ssh/records";
 import { knownHostsOf } from "../ssh/ssh-args";
-import { ASK_LIMIT, LIMITS, noteLimit } from "../ssh/turns";
+import { QUERY_LIMIT, LIMITS, noteLimit } from "../ssh/rate-limit";
 import type { Machines } from "./machines";
 import { routine } from "./report";
 
@@ -22,7 +22,7 @@ import { routine } from "./report";
 const FRESH_MS = 10 * 60_000;
 
 /** Terraform asks for another kind of key than ssh does, so a record needs them all. */
-const ASK_KEYS = `cat /etc/ssh/ssh_host_*_key.pub 2>/dev/null; ${ASK_LIMIT}`;
+const QUERY_KEYS = `cat /etc/ssh/ssh_host_*_key.pub 2>/dev/null; ${QUERY_LIMIT}`;
 
 const TAKEN_OVER = "# taken over as ";
 
@@ -59,20 +59,20 @@ function takeOver(name: string): void {
 
 async function awaitKeys(machine: Machine, { bastion, scratch, timeoutSec }: Machines): Promise<void> {
   const { record, place, route } = machine;
-  const pause = machine.patience();
+  const pause = machine.retryBudget();
   for (let last: string | undefined; ;) {
     // Nothing is recorded before a login: a machine that boots may still create its keys.
     const firstKey = path.join(scratch, "first-key");
     fs.writeFileSync(firstKey, "");
     const knownHosts = knownHostsOf(route.machine, firstKey);
-    const outcome = await machine.runOnce(ASK_KEYS, { knownHosts, isQuiet: true });
+    const outcome = await machine.runOnce(QUERY_KEYS, { knownHosts, isQuiet: true });
     const { failure, greeting, log } = outcome;
     if (failure?.kind === "host-key") throw new Error(failure.message);
     if (greeting && machine !== bastion) throw greetingError(machine, greeting);
     const hasShownKey = fs.statSync(knownHosts.file).size > 0;
     if (failure?.kind !== "unreachable" && hasShownKey) return recordKeys(machine, knownHosts.file, outcome);
     // After a few refused logins, OpenSSH 9.8 and newer closes connections for a while (PerSourcePenalties). The cause is still the key.
-    const isPenalty = last?.includes("Permission denied") && (log === "" || TURNED_AWAY.test(log));
+    const isPenalty = last?.includes("Permission denied") && (log === "" || DROPPED.test(log));
     const reason = isPenalty ? last : reasonOf(outcome);
     const waiting = pause();
     if (waiting === undefined)

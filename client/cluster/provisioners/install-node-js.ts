@@ -4,12 +4,12 @@ import * as path from "node:path";
 import { folderPath } from "../../../lib/contracts/artifact-folder";
 import { NODE_ENV_PATH, NODE_JS, NODE_JS_CHECKSUM } from "../../../lib/contracts/file-paths";
 import { shellWord } from "../../../lib/contracts/shell-word";
-import type { StepInputs } from "../../../lib/contracts/provisioner-inputs";
+import type { ProvisionerInputs } from "../../../lib/contracts/provisioner-inputs";
 import { progress } from "../../terminal/print";
 import { type Machine, outputOf } from "../ssh/machine";
 import { connect } from "./connect";
 
-type Input = StepInputs["install-node-js"];
+type Input = ProvisionerInputs["install-node-js"];
 
 /** Stands for the checksum of a Node that the machine's owner has put there. */
 const OWNERS = "owners";
@@ -30,10 +30,9 @@ export async function installNodeJs(input: Input): Promise<void> {
 
 async function installOn(machine: Machine, { downloads, saved, isGuest }: Input): Promise<void> {
   const what = `the installation of Node on ${machine.name}`;
-  const [processor = "", kind, installed = "", version] = outputOf(
-    await machine.runPatiently(LOOK),
-    what,
-  ).split("\n");
+  const [processor = "", kind, installed = "", version] = outputOf(await machine.runWhenUp(LOOK), what).split(
+    "\n",
+  );
   const sources = downloads[processor] ?? [];
   // A user may change the version in the URL and forget the checksum. The download then fails, instead of nothing happening.
   const isInstalled = ({ sha256, url }: (typeof sources)[number]) =>
@@ -42,13 +41,13 @@ async function installOn(machine: Machine, { downloads, saved, isGuest }: Input)
   if (isGuest && kind === "ours" && installed !== "") return;
   if (sources.length === 0)
     throw new Error(`${machine.name} has the processor ${processor}; put a Node 26 for it at ${NODE_JS}`);
-  let words = sources.flatMap(({ sha256, url }) => [sha256, url].map(shellWord)).join(" ");
+  let args = sources.flatMap(({ sha256, url }) => [sha256, url].map(shellWord)).join(" ");
   if (saved !== undefined) {
     const input = () => fs.createReadStream(folderPath(saved.path));
-    outputOf(await machine.runPatiently(`mkdir -p -m 700 .cdktf-mesos; cat >${UPLOAD}`, { input }), what);
-    words = `${saved.sha256} "file://$HOME/${UPLOAD}"`;
+    outputOf(await machine.runWhenUp(`mkdir -p -m 700 .cdktf-mesos; cat >${UPLOAD}`, { input }), what);
+    args = `${saved.sha256} "file://$HOME/${UPLOAD}"`;
   }
   const input = fs.readFileSync(path.join(__dirname, "../bin/update-node-js"));
-  const command = `trap 'rm -f ${UPLOAD}' EXIT; sudo bash -s -- ${words}`;
-  outputOf(await machine.runPatiently(command, { input, onLine: progress }), what);
+  const command = `trap 'rm -f ${UPLOAD}' EXIT; sudo bash -s -- ${args}`;
+  outputOf(await machine.runWhenUp(command, { input, onLine: progress }), what);
 }

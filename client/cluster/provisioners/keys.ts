@@ -2,11 +2,11 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { succeeds } from "../../../lib/contracts/attempt";
-import { holdKey, notHeld } from "../../ssh-keys/hold-key";
+import { ensureInAgent, notInAgentText } from "../../ssh-keys/ensure-in-agent";
 import { expandHome, type Key, needsAgent, readKey, textOf } from "../../ssh-keys/read-key";
 import {
-  findHeld,
-  type HeldKey,
+  findAgentKey,
+  type AgentKey,
   isSameKey,
   keysIn,
   STACK_AGENT_VARIABLE,
@@ -21,25 +21,25 @@ import { writeIdentity } from "../ssh/key-agent";
 /** Types of the file systems that ignore chmod: those of Windows in WSL, and of many USB drives. */
 const IGNORES_CHMOD = [0x01021997, 0x53464846, 0x65735546, 0x4d44, 0x2011bab0, 0x5346544e, 0x7366746e];
 
-const loaded = new Map<string, Promise<HeldKey>>();
+const loaded = new Map<string, Promise<AgentKey>>();
 
 /** An agent that has only this key, or else one of the user's, with the file that chooses the key there. */
 export async function agentWith(file: string): Promise<KeyAgent> {
   const key = readKey(file);
   if (key === undefined || !needsAgent(key)) return { socket: (await loadKey(file)).socket };
   // Our commands give Terraform an agent with only the keys that the program names now, because Terraform forwards it.
-  const held = heldBy(
+  const agentKey = requireAgentKey(
     [process.env.SSH_AUTH_SOCK, ...(process.env[USER_AGENTS_VARIABLE]?.split("\n") ?? [])],
     key,
   );
-  return { socket: held.socket, identity: writeIdentity(file, held) };
+  return { socket: agentKey.socket, identity: writeIdentity(file, agentKey) };
 }
 
 /** Fails unless Terraform's agent has a key. Terraform itself would keep trying. */
 export function requireInAgent(file: string): void {
   const key = readKey(file);
   if (key === undefined) throw new Error(problemOf(file));
-  writeIdentity(file, heldBy([process.env.SSH_AUTH_SOCK], key));
+  writeIdentity(file, requireAgentKey([process.env.SSH_AUTH_SOCK], key));
 }
 
 /**
@@ -52,7 +52,7 @@ export function refuseForeignKeys(files: readonly string[]): void {
   const socket = process.env.SSH_AUTH_SOCK;
   if (socket === process.env[STACK_AGENT_VARIABLE]) return;
   const own = files.flatMap((file) => readKey(file) ?? []);
-  const { length } = keysIn(socket).filter((held) => !own.some((key) => isSameKey(key, held)));
+  const { length } = keysIn(socket).filter((agentKey) => !own.some((key) => isSameKey(key, agentKey)));
   if (length === 0) return;
   const fix =
     process.env[USER_AGENTS_VARIABLE] === undefined
@@ -72,17 +72,18 @@ export function isAgentKey(file: string): boolean {
 }
 
 /** Starts an agent that has only the readable key in a file. */
-export function loadKey(file: string): Promise<HeldKey> {
+export function loadKey(file: string): Promise<AgentKey> {
   const load = async () => {
     requireOpenSsh();
     const key = readKey(file);
     const problem = fileProblem(file);
-    const held = problem === undefined && key?.text !== undefined ? await holdKey(key, undefined) : undefined;
-    if (held === undefined) throw new Error(problemOf(file));
-    return held;
+    const agentKey =
+      problem === undefined && key?.text !== undefined ? await ensureInAgent(key, undefined) : undefined;
+    if (agentKey === undefined) throw new Error(problemOf(file));
+    return agentKey;
   };
   if (!loaded.has(file)) loaded.set(file, load());
-  return loaded.get(file) as Promise<HeldKey>;
+  return loaded.get(file) as Promise<AgentKey>;
 }
 
 export function requireOpenSsh(): void {
@@ -90,16 +91,16 @@ export function requireOpenSsh(): void {
     throw new Error("there is no ssh-add on PATH; install an OpenSSH client where Terraform runs");
 }
 
-function heldBy(sockets: readonly (string | undefined)[], key: Key): HeldKey {
-  const held = findHeld(key, sockets);
-  if (held !== undefined) return held;
-  const other = findHeld(key)?.socket;
+function requireAgentKey(sockets: readonly (string | undefined)[], key: Key): AgentKey {
+  const agentKey = findAgentKey(key, sockets);
+  if (agentKey !== undefined) return agentKey;
+  const other = findAgentKey(key)?.socket;
   if (other !== undefined)
     throw new Error(
       `the key ${key.path} is in the agent that IdentityAgent names, which Terraform does not read; run: export SSH_AUTH_SOCK=${shellWord(other)}`,
     );
-  const [word, isUnknown] = [shellWord(key.path), key.kind === "locked" && key.known === undefined];
-  throw new Error(notHeld(key) + (isUnknown ? ` && ssh-keygen -y -f ${word} >${word}.pub` : ""));
+  const [quoted, isUnknown] = [shellWord(key.path), key.kind === "locked" && key.known === undefined];
+  throw new Error(notInAgentText(key) + (isUnknown ? ` && ssh-keygen -y -f ${quoted} >${quoted}.pub` : ""));
 }
 
 function problemOf(file: string): string {
@@ -108,19 +109,19 @@ function problemOf(file: string): string {
 
 function fileProblem(file: string): string | undefined {
   const real = expandHome(file);
-  const word = `'${real.replaceAll("'", "'\\''")}'`;
+  const quoted = `'${real.replaceAll("'", "'\\''")}'`;
   if (!fs.existsSync(real)) return "does not exist; put it back, or deploy once with its new path";
   const found = fs.statSync(real);
   if (found.isDirectory()) return "is a directory; name the private key in it";
   if (!found.isFile())
-    return `is a pipe or a device, which can be read only once; save the key: (umask 077; cat ${word} >~/.ssh/NAME)`;
+    return `is a pipe or a device, which can be read only once; save the key: (umask 077; cat ${quoted} >~/.ssh/NAME)`;
   if (!succeeds(() => fs.accessSync(real, fs.constants.R_OK)))
-    return `cannot be read; run: sudo chown "$USER" ${word}`;
+    return `cannot be read; run: sudo chown "$USER" ${quoted}`;
   if ((found.mode & 0o077) === 0) return undefined;
-  const copy = `(umask 077; mkdir -p ~/.ssh; cat ${word} >~/.ssh/${shellWord(path.basename(real))})`;
+  const copy = `(umask 077; mkdir -p ~/.ssh; cat ${quoted} >~/.ssh/${shellWord(path.basename(real))})`;
   const fix = IGNORES_CHMOD.includes(fs.statfsSync(real).type)
     ? `chmod has no effect on this drive, so make a copy in your home directory and use that: ${copy}`
-    : `run: chmod 600 ${word}`;
+    : `run: chmod 600 ${quoted}`;
   return `can be read by others (mode ${(found.mode & 0o777).toString(8)}); ${fix}`;
 }
 

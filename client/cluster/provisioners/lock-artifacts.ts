@@ -1,12 +1,12 @@
 /** Records the Mesos and Weave of a cluster's first master, so that all other machines get the same. */
 import { existsSync, writeFileSync } from "node:fs";
-import type { StepInputs } from "../../../lib/contracts/provisioner-inputs";
+import type { ProvisionerInputs } from "../../../lib/contracts/provisioner-inputs";
 import { Inspector } from "../artifacts/inspector";
 import { makeLock } from "../artifacts/make-lock";
 import { connectOne } from "./connect";
 import { report } from "./report";
 
-export async function lockArtifacts(input: StepInputs["lock-artifacts"]): Promise<void> {
+export async function lockArtifacts(input: ProvisionerInputs["lock-artifacts"]): Promise<void> {
   const inspector = new Inspector(await connectOne(input.access));
   const inventory = await inspector.installed(input.routes);
   const { lock, lines } =
@@ -16,7 +16,7 @@ export async function lockArtifacts(input: StepInputs["lock-artifacts"]): Promis
 }
 
 /** @throws Error if a deploy in another checkout has ended after it wrote the lock, and before the state had it */
-export function requireLock({ file, maker }: StepInputs["require-lock"]): void {
+export function requireLock({ file, maker }: ProvisionerInputs["require-lock"]): void {
   if (existsSync(file)) return;
   throw new Error(
     "a deploy was interrupted before it recorded the cluster's Mesos and Weave, and its file is not in this checkout; " +

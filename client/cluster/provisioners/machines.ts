@@ -2,7 +2,7 @@
 import * as fs from "node:fs";
 import {
   type DeclaredAccess,
-  type StepAccess,
+  type ProvisionerAccess,
   storedBastion,
   storedMachines,
 } from "../../../lib/contracts/provisioner-access";
@@ -11,7 +11,7 @@ import type { KeyAgent } from "../deployed-cluster";
 import type { Login } from "../ssh/login";
 import { Machine, type MachineContext } from "../ssh/machine";
 import { agentWith } from "./keys";
-import { ownSeat, scratchFolder, terraformPid } from "./terraform-run";
+import { ownSlot, scratchFolder, terraformPid } from "./terraform-run";
 
 /** The machines of an access, which can log in once `loadKeys` has resolved. */
 export interface Machines {
@@ -26,15 +26,15 @@ export interface Machines {
 }
 
 /** @param shares whether they open connections for the other provisioners of this run, and use theirs */
-export function machinesOf(access: StepAccess, { shares }: { readonly shares: boolean }): Machines {
+export function machinesOf(access: ProvisionerAccess, { shares }: { readonly shares: boolean }): Machines {
   const declared = declaredOf(access);
   const { gone = [] } = declared;
   const agents = new Map<string, KeyAgent>();
-  const own = shares ? ownSeat() : undefined;
+  const own = shares ? ownSlot() : undefined;
   // The folder of the run is removed even if this process is killed.
   const scratch = scratchFolder(own?.folder);
   const timeoutSec = Number(declared.timeoutSec);
-  const context: MachineContext = { agents, scratch, seat: own, timeoutSec, terraformPid: terraformPid() };
+  const context: MachineContext = { agents, scratch, slot: own, timeoutSec, terraformPid: terraformPid() };
   const loginOf = (one: DeclaredAccess["machines"][number]): Login => ({
     address: one.host,
     port: one.port || declared.port,
@@ -63,7 +63,7 @@ export function machinesOf(access: StepAccess, { shares }: { readonly shares: bo
 }
 
 /** Corrects the logins in a state by what the program has now. */
-export function declaredOf(access: StepAccess): DeclaredAccess {
+export function declaredOf(access: ProvisionerAccess): DeclaredAccess {
   if (!("stored" in access)) return access;
   const { stored, hosts = [], keyVariable = "" } = access;
   const machines = storedMachines(stored.hosts).map((old) => {

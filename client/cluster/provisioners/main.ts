@@ -1,8 +1,8 @@
 /** Runs the provisioner that the environment of a `local-exec` names. */
 import { constants } from "node:os";
 import { withDiskAdvice } from "../../../machines/protocol/full-disk";
-import { STEP_VARIABLE, stepIn } from "../../../lib/contracts/provisioner-format";
-import type { StepInputs, StepName } from "../../../lib/contracts/provisioner-inputs";
+import { PROVISIONER_VARIABLE, provisionerIn } from "../../../lib/contracts/provisioner-format";
+import type { ProvisionerInputs, ProvisionerName } from "../../../lib/contracts/provisioner-inputs";
 import { progress } from "../../terminal/print";
 import { checkHostKeys } from "./connect";
 import { checkDownloads } from "./check-downloads";
@@ -14,9 +14,9 @@ import { checkManifest } from "./deploy/manifest";
 import { recordRelease } from "./deploy/release";
 import { removeVolume } from "./deploy/remove-volume";
 import { drainAgent, uninstallLauncher, removeTask } from "./deploy/removals";
-import { claimMasters, comparePasswords, keepSecret } from "./guard-masters";
+import { claimMasters, comparePasswords, storeSecretOnMasters } from "./guard-masters";
 import { installNodeJs } from "./install-node-js";
-import { leaveMajority, returnToMajority } from "./keep-majority";
+import { leaveMajority, returnToMajority } from "./master-majority";
 import { lockArtifacts, requireLock } from "./lock-artifacts";
 import { markCopy } from "./mark-copy";
 import { onNode } from "./on-node";
@@ -29,9 +29,9 @@ import { endingOf } from "./ending";
 import { failureEvents } from "./report";
 
 /** A provisioner fails by throwing an error, whose message is printed, or by setting `process.exitCode`. */
-const STEPS: {
-  readonly [Name in Exclude<StepName, keyof typeof WITH_LAUNCHERS>]: (
-    input: StepInputs[Name],
+const PROVISIONERS: {
+  readonly [Name in Exclude<ProvisionerName, keyof typeof WITH_LAUNCHERS>]: (
+    input: ProvisionerInputs[Name],
   ) => Promise<void> | void;
 } = {
   "drain-agent": drainAgent,
@@ -47,7 +47,7 @@ const STEPS: {
   "save-secret": saveSecret,
   "claim-masters": claimMasters,
   "compare-passwords": comparePasswords,
-  "keep-secret": keepSecret,
+  "keep-secret": storeSecretOnMasters,
   "mark-copy": markCopy,
   "lock-artifacts": lockArtifacts,
   "require-lock": requireLock,
@@ -65,13 +65,14 @@ const STEPS: {
 };
 
 async function runProvisioner(): Promise<void> {
-  const step = stepIn(process.env, "process");
-  if (step === undefined) throw new Error(`${STEP_VARIABLE} is not set; only Terraform runs this program`);
+  const provisioner = provisionerIn(process.env, "process");
+  if (provisioner === undefined)
+    throw new Error(`${PROVISIONER_VARIABLE} is not set; only Terraform runs this program`);
   // The input may have secrets, which no other program needs.
   for (const name of Object.keys(process.env))
-    if (name.startsWith(STEP_VARIABLE)) Reflect.deleteProperty(process.env, name);
-  const [name, input] = [step.name, step.input as never];
-  await (needsLaunchers(name) ? runWithLaunchers(name, input) : STEPS[name](input));
+    if (name.startsWith(PROVISIONER_VARIABLE)) Reflect.deleteProperty(process.env, name);
+  const [name, input] = [provisioner.name, provisioner.input as never];
+  await (needsLaunchers(name) ? runWithLaunchers(name, input) : PROVISIONERS[name](input));
 }
 
 /** Takes over the process: its signals, its output and its exit code. */

@@ -10,14 +10,14 @@ import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { STATE_COPY_FILE, type StateCopySettings } from "../../../lib/contracts/state-copy-format";
 import type { DeclaredAccess } from "../../../lib/contracts/provisioner-access";
-import { stepEnvironment } from "../../../lib/contracts/provisioner-format";
-import type { StepInputs } from "../../../lib/contracts/provisioner-inputs";
+import { provisionerEnvironment } from "../../../lib/contracts/provisioner-format";
+import type { ProvisionerInputs } from "../../../lib/contracts/provisioner-inputs";
 import { textOf } from "../../ssh-keys/read-key";
 import { userName } from "../../terminal/user-name";
 import { BRIEF, isForced, REFUSED } from "../state-copy/keep-state";
 import { StateNotes } from "../state-copy/notes";
 import { NO_LINEAGE } from "../state-copy/rules";
-import { askMaster, isGuarded, refusal } from "./ask-master";
+import { runKeepState, isGuarded, stateRefusal } from "./run-keep-state";
 import { machinesOf } from "./machines";
 
 /** How long to wait for a command like status, which is uploading the last state. */
@@ -40,7 +40,7 @@ interface Apply {
 export async function requireCurrentState(access: DeclaredAccess): Promise<void> {
   if (unmarkedApply(access) === undefined) return;
   // It must outlast Ctrl-C, because a mark whose token is not noted here would stop this folder too.
-  const env = { ...process.env, ...stepEnvironment({ name: "mark-copy", input: { access } }) };
+  const env = { ...process.env, ...provisionerEnvironment({ name: "mark-copy", input: { access } }) };
   const child = spawn(process.execPath, [process.argv[1] as string, "mark-copy"], {
     env,
     detached: true,
@@ -56,7 +56,7 @@ export function noteRefusal(access: DeclaredAccess): void {
   notes?.noteRefusal(...startOf(notes));
 }
 
-export async function markCopy(input: StepInputs["mark-copy"]): Promise<void> {
+export async function markCopy(input: ProvisionerInputs["mark-copy"]): Promise<void> {
   const apply = unmarkedApply(input.access);
   if (apply === undefined) return;
   const { settings, notes, key, token } = apply;
@@ -72,17 +72,17 @@ export async function markCopy(input: StepInputs["mark-copy"]): Promise<void> {
       const [lineage, serial] = startOf(notes);
       const { synced, tokens } = notes.notes(lineage);
       const args = ["begin_plain", key, lineage, serial, synced?.revision ?? 0, token, who, isForced()];
-      const question = { cluster, args: args.map(String), data: tokens.join(" "), isQuiet: true };
-      const { status, answer } = await askMaster(master, scratch, question);
-      isMarked ||= answer?.kind === "marked";
+      const request = { cluster, args: args.map(String), data: tokens.join(" "), isQuiet: true };
+      const { status, response } = await runKeepState(master, scratch, request);
+      isMarked ||= response?.kind === "marked";
       if (status !== REFUSED) break;
-      if (answer?.kind !== "locked" || !answer.token.endsWith(BRIEF) || Date.now() >= until) {
+      if (response?.kind !== "locked" || !response.token.endsWith(BRIEF) || Date.now() >= until) {
         notes.noteRefusal(lineage, serial);
-        throw answer === undefined
+        throw response === undefined
           ? new Error(
               `a master of ${cluster} has refused, and its reason did not arrive; the cluster was not changed. Run: npx cdktf-mesos deploy`,
             )
-          : refusal(answer, cluster, { stack: settings.stack, file: notes.file });
+          : stateRefusal(response, cluster, { stack: settings.stack, file: notes.file });
       }
       await sleep(1_000);
     }

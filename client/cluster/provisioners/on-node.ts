@@ -1,11 +1,11 @@
 /** Runs commands on a machine, uploads files, and runs more commands, all in one session. */
 import { randomUUID } from "node:crypto";
 import * as fs from "node:fs";
-import type { StepInputs } from "../../../lib/contracts/provisioner-inputs";
+import type { ProvisionerInputs } from "../../../lib/contracts/provisioner-inputs";
 import { print } from "../../terminal/print";
 import { connectOne } from "./connect";
 
-export async function onNode({ access, before, files, after }: StepInputs["on-node"]): Promise<void> {
+export async function onNode({ access, before, files, after }: ProvisionerInputs["on-node"]): Promise<void> {
   const machine = await connectOne(access);
   // If the connection breaks between two files, only the missing last one shows it.
   const last = `uploaded-${randomUUID()}`;
@@ -14,7 +14,7 @@ export async function onNode({ access, before, files, after }: StepInputs["on-no
   );
   const [receive, input] = files.length === 0 ? [":", ""] : [receiveCommand(last), Buffer.concat(packed)];
   const command = `set -eu; exec 2>&1; { ${before.join("; ") || ":"}; } </dev/null; ${receive}; ${after.join("; ") || ":"}`;
-  const { status, failure } = await machine.runPatiently(command, { input, onLine: print });
+  const { status, failure } = await machine.runWhenUp(command, { input, onLine: print });
   process.exitCode = status;
   if (failure !== undefined) throw new Error(failure.message);
 }

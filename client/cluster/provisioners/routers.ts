@@ -2,7 +2,7 @@
 import * as os from "node:os";
 import * as path from "node:path";
 import { NODE_JS } from "../../../lib/contracts/file-paths";
-import type { StepInputs } from "../../../lib/contracts/provisioner-inputs";
+import type { ProvisionerInputs } from "../../../lib/contracts/provisioner-inputs";
 import { textOrEmpty } from "../../../lib/contracts/text-file";
 import { progress } from "../../terminal/print";
 import { outputOf, wasReplaced } from "../ssh/machine";
@@ -11,7 +11,7 @@ import { writePrivately } from "../state-copy/notes";
 import { connectOne } from "./connect";
 
 /** A machine that does not answer stops nothing: on AWS it is lost, and a host of your own fails when its node is removed. */
-export async function removeRouter(input: StepInputs["remove-router"]): Promise<void> {
+export async function removeRouter(input: ProvisionerInputs["remove-router"]): Promise<void> {
   const { access, cluster, root, isOnAws } = input;
   const machine = await connectOne(access);
   if (machine.isGone) return;
@@ -30,7 +30,7 @@ export async function restoreCertificates({
   access,
   cluster,
   root,
-}: StepInputs["restore-certificates"]): Promise<void> {
+}: ProvisionerInputs["restore-certificates"]): Promise<void> {
   const input = textOrEmpty(fileOf(cluster));
   if (input === "") return;
   const machine = await connectOne(access);
@@ -50,9 +50,9 @@ function save(cluster: string, added: string): void {
   const lines = `${textOrEmpty(fileOf(cluster))}\n${added}`
     .split("\n")
     .map((line) => line.trim().split(/\s+/))
-    .filter((words) => words.length === 5)
+    .filter((fields) => fields.length === 5)
     .sort((one, other) => Number(one[3]) - Number(other[3]));
-  const newest = new Map(lines.map((words) => [words.slice(0, 2).join(" "), `${words.join(" ")}\n`]));
+  const newest = new Map(lines.map((fields) => [fields.slice(0, 2).join(" "), `${fields.join(" ")}\n`]));
   writePrivately(fileOf(cluster), [...newest.values()].sort().join(""));
   progress(
     `The certificates of the routes are saved in ${fileOf(cluster)}, for the next cluster of this name.`,

@@ -8,7 +8,7 @@ import { BUILDS_VARIABLE } from "../../../lib/contracts/deploy-provisioners";
 import { sha256 } from "../../../lib/contracts/hash";
 import { textOf } from "../../ssh-keys/read-key";
 import { inMemory, type Memo } from "../releases/checkout";
-import { Seat } from "../ssh/run-sharing";
+import { ProvisionerSlot } from "../ssh/run-sharing";
 
 export function terraformPid(): number {
   return Number(process.env.TERRAFORM_PID) || process.ppid;
@@ -29,11 +29,11 @@ export function runId(): string {
   return sha256(JSON.stringify([os.hostname(), boot, process.cwd(), pid, start])).slice(0, 12);
 }
 
-let seat: { readonly taken?: Seat } | undefined;
+let slot: { readonly taken?: ProvisionerSlot } | undefined;
 
 /** This provisioner's slot on the run's shared connections, if it can share them. */
-export function ownSeat(): Seat | undefined {
-  return (seat ??= { taken: Seat.take(terraformPid()) }).taken;
+export function ownSlot(): ProvisionerSlot | undefined {
+  return (slot ??= { taken: ProvisionerSlot.take(terraformPid()) }).taken;
 }
 
 /** A private folder until this provisioner ends. */
@@ -44,17 +44,17 @@ export function scratchFolder(parent = os.tmpdir()): string {
 }
 
 /** Does some work under a named lock that all provisioners of the run share. */
-export function inTurn<T>(name: string, work: () => Promise<T>): Promise<T> {
-  return ownSeat()?.inTurn(name, work) ?? work();
+export function withRunLock<T>(name: string, work: () => Promise<T>): Promise<T> {
+  return ownSlot()?.withLock(name, work) ?? work();
 }
 
 /** Runs a check once, and caches its result for all provisioners of the run. */
-export function oncePerRun(name: string, question: () => Promise<boolean>): Promise<boolean> {
-  const folder = ownSeat()?.folder;
-  if (folder === undefined) return question();
+export function oncePerRun(name: string, check: () => Promise<boolean>): Promise<boolean> {
+  const folder = ownSlot()?.folder;
+  if (folder === undefined) return check();
   const file = path.join(folder, `${name}.answer`);
-  return inTurn(name, async () => {
-    if (textOf(file) === "") fs.writeFileSync(file, `${await question()}`);
+  return withRunLock(name, async () => {
+    if (textOf(file) === "") fs.writeFileSync(file, `${await check()}`);
     return textOf(file) === "true";
   });
 }
@@ -64,7 +64,7 @@ const ofProcess = inMemory();
 /** A value that all provisioners of the run share. If several read it at once, the first result counts. */
 export const sharedInRun: Memo = <Value>(key: string, read: () => Value) =>
   ofProcess(key, () => {
-    const folder = ownSeat()?.folder;
+    const folder = ownSlot()?.folder;
     if (folder === undefined) return read();
     const file = path.join(folder, `${sha256(key).slice(0, 16)}.value`);
     const known = () => parsed<{ value: Value }>(textOf(file));
@@ -102,11 +102,11 @@ export function runKind(): "destroy" | "command" | "plain" {
 function mayCreateNothing(): boolean {
   const { TF_CLI_ARGS = "", TF_CLI_ARGS_apply = "" } = process.env;
   try {
-    const words = [...argumentsOf(terraformPid()), ...`${TF_CLI_ARGS} ${TF_CLI_ARGS_apply}`.split(" ")];
-    if (!words.includes("apply") || words.some((word) => /^(?:-{0,2}destroy|--?destroy=true)$/.test(word)))
+    const args = [...argumentsOf(terraformPid()), ...`${TF_CLI_ARGS} ${TF_CLI_ARGS_apply}`.split(" ")];
+    if (!args.includes("apply") || args.some((arg) => /^(?:-{0,2}destroy|--?destroy=true)$/.test(arg)))
       return true;
-    return words
-      .slice(words.indexOf("apply") + 1)
+    return args
+      .slice(args.indexOf("apply") + 1)
       .filter(isSavedPlan)
       .some((plan) =>
         /^Plan: 0 to add, 0 to change,/m.test(outputOf(runningTerraform(), "show", "-no-color", plan)),
@@ -124,11 +124,9 @@ function argumentsOf(pid: number): string[] {
 }
 
 /** A saved plan is a zip file. */
-function isSavedPlan(word: string): boolean {
+function isSavedPlan(arg: string): boolean {
   return (
-    fs.existsSync(word) &&
-    fs.statSync(word).isFile() &&
-    fs.readFileSync(word).toString("latin1", 0, 2) === "PK"
+    fs.existsSync(arg) && fs.statSync(arg).isFile() && fs.readFileSync(arg).toString("latin1", 0, 2) === "PK"
   );
 }
 

@@ -1,16 +1,16 @@
 import { sha256 } from "../../../lib/contracts/hash";
-import type { StepInputs } from "../../../lib/contracts/provisioner-inputs";
+import type { ProvisionerInputs } from "../../../lib/contracts/provisioner-inputs";
 import { progress } from "../../terminal/print";
 import { Builder } from "./builder";
 import { withLaunchers } from "./deploy/connection";
-import { inBuildTurn, promotedImage } from "./deploy-image";
+import { withBuildLock, promotedImage } from "./deploy-image";
 import { runKind, oncePerRun } from "./terraform-run";
 
 /**
  * Fails the removal of a service unless all new images of its stack can be built. Terraform removes resources without waiting for those
  * that it creates, so a renamed service would stop before its build has failed. A destroy builds nothing.
  */
-export async function tryBuilds({ service, ...input }: StepInputs["try-builds"]): Promise<void> {
+export async function tryBuilds({ service, ...input }: ProvisionerInputs["try-builds"]): Promise<void> {
   const hash = sha256(JSON.stringify(input)).slice(0, 16);
   const passes = async () => {
     try {
@@ -27,7 +27,7 @@ export async function tryBuilds({ service, ...input }: StepInputs["try-builds"])
     );
 }
 
-async function buildNewImages(input: Omit<StepInputs["try-builds"], "service">): Promise<void> {
+async function buildNewImages(input: Omit<ProvisionerInputs["try-builds"], "service">): Promise<void> {
   let known: string[] = [];
   await withLaunchers(input, async ({ launchers }) => {
     known = (await launchers.results("known-images", {})).flat();
@@ -36,6 +36,6 @@ async function buildNewImages(input: Omit<StepInputs["try-builds"], "service">):
     if (promotedImage(build) !== undefined || known.some((image) => image.endsWith(`:${build.tag}`)))
       continue;
     const builder = Builder.choose();
-    await inBuildTurn(build, () => builder.try(build));
+    await withBuildLock(build, () => builder.try(build));
   }
 }

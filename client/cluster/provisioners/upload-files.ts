@@ -3,14 +3,14 @@ import { execFileSync, spawn } from "node:child_process";
 import * as fs from "node:fs";
 import { PassThrough, type Readable } from "node:stream";
 import type { MountedUploads } from "../../../lib/contracts/deploy-provisioners";
-import type { StepInputs } from "../../../lib/contracts/provisioner-inputs";
+import type { ProvisionerInputs } from "../../../lib/contracts/provisioner-inputs";
 import type { UploadCheck } from "../../../lib/contracts/upload-format";
 import { type Outcome, outputOf } from "../ssh/machine";
 import { connectOne } from "./connect";
 import type { Uploads } from "./deploy/update";
 import { whileRebooting } from "./reboots";
 
-type Upload = MountedUploads & { readonly verb: StepInputs["upload-files"]["verb"] | keyof Uploads };
+type Upload = MountedUploads & { readonly verb: ProvisionerInputs["upload-files"]["verb"] | keyof Uploads };
 
 export async function uploadFiles({ access, folders, run, verb }: Upload): Promise<void> {
   const agent = await connectOne(access, { checksHostKeys: true });

@@ -23,16 +23,16 @@ export interface Succession {
 }
 
 /** The result of the guard. */
-export interface Judgement {
+export interface CommitDecision {
   readonly successions: readonly Succession[];
   readonly refusal?: string;
   readonly warnings: readonly string[];
 }
 
-/** @param answers of the masters that could be reached. One that is new knows less, so the latest counts */
-export function judgeCommits(checkout: Checkout, answers: readonly LiveCommits[]): Judgement {
+/** @param responses of the masters that could be reached. One that is new knows less, so the latest counts */
+export function evaluateCommits(checkout: Checkout, responses: readonly LiveCommits[]): CommitDecision {
   const latestOf = ({ tasks }: LiveCommits): number => Math.max(0, ...tasks.map(({ time }) => time));
-  const [live = { tasks: [], older: {}, returned: [] }] = [...answers].sort(
+  const [live = { tasks: [], older: {}, returned: [] }] = [...responses].sort(
     (one, other) => latestOf(other) - latestOf(one),
   );
   const successions = successionsOf(checkout, live);

@@ -21,8 +21,8 @@ export async function recordChange(
   cluster: DeployedCluster,
   { by = newSignature(), names = [], ...change }: ManualChange,
 ): Promise<void> {
-  const answers = await mastersOf(cluster).each("record-change", { ...change, names, by });
+  const responses = await mastersOf(cluster).each("record-change", { ...change, names, by });
   // A master without a launcher, or with an earlier one, keeps no history.
-  const errors = answers.flatMap(({ error }) => (error?.isMissed || error?.code === "failed" ? error : []));
-  if (errors.length === answers.length) warn(`no master has recorded this change: ${errors[0]?.message}`);
+  const errors = responses.flatMap(({ error }) => (error?.isMissed || error?.code === "failed" ? error : []));
+  if (errors.length === responses.length) warn(`no master has recorded this change: ${errors[0]?.message}`);
 }

@@ -1,7 +1,7 @@
 import { createServer } from "node:net";
 import { print } from "../../terminal/print";
 import type { DeployedCluster } from "../deployed-cluster";
-import { firstToAnswer } from "./run";
+import { firstReachable } from "./run";
 import { sshArgs } from "./ssh-args";
 import { sshUntilInterrupted } from "./ssh-until-interrupted";
 
@@ -20,7 +20,7 @@ export async function forwardPort(
   { port, target, address }: Forwarding,
 ): Promise<void> {
   await requireFreePort(port);
-  const agent = firstToAnswer(cluster, cluster.agents);
+  const agent = firstReachable(cluster, cluster.agents);
   print(`${address}\nuntil Ctrl-C`);
   const options = ["-N", "-L", `localhost:${port}:${target}`, "-o", "ExitOnForwardFailure=yes"];
   process.exitCode = await sshUntilInterrupted([...options, ...sshArgs(cluster, agent, "own")]);

@@ -1,7 +1,7 @@
 import { PUBLIC_KEYS_FOLDER } from "../../../lib/contracts/file-paths";
-import { holdKey, notHeld, ownPrompt } from "../../ssh-keys/hold-key";
+import { ensureInAgent, notInAgentText, ownPrompt } from "../../ssh-keys/ensure-in-agent";
 import { expandHome, needsAgent, readKey } from "../../ssh-keys/read-key";
-import { type HeldKey, ignoresAgents } from "../../ssh-keys/user-agents";
+import { type AgentKey, ignoresAgents } from "../../ssh-keys/user-agents";
 import { writeWhole } from "../../system/write-whole";
 import { warn } from "../../terminal/print";
 import type { DeployedCluster, KeyAgent } from "../deployed-cluster";
@@ -20,17 +20,17 @@ export async function withKeyAgents(cluster: DeployedCluster): Promise<DeployedC
 async function agentFor(file: string): Promise<KeyAgent | undefined> {
   const key = readKey(file);
   if (key === undefined || (needsAgent(key) && ignoresAgents())) return undefined;
-  const held = await holdKey(key, ownPrompt());
-  if (held !== undefined)
-    return { socket: held.socket, identity: needsAgent(key) ? writeIdentity(file, held) : undefined };
+  const agentKey = await ensureInAgent(key, ownPrompt());
+  if (agentKey !== undefined)
+    return { socket: agentKey.socket, identity: needsAgent(key) ? writeIdentity(file, agentKey) : undefined };
   // ssh may still log in, with the keychain of macOS or another key of its configuration
-  if (needsAgent(key) && !warned.has(file)) warn(notHeld(key));
+  if (needsAgent(key) && !warned.has(file)) warn(notInAgentText(key));
   warned.add(file);
   return undefined;
 }
 
 /** Writes the public key by which ssh and Terraform choose among the keys of an agent, where `agentIdentity` in the library expects it. */
-export function writeIdentity(keyFile: string, { line }: HeldKey): string {
+export function writeIdentity(keyFile: string, { line }: AgentKey): string {
   const file = expandHome(`~/${PUBLIC_KEYS_FOLDER}/${keyFile.replaceAll("/", "+")}.pub`);
   writeWhole(file, `${line}\n`);
   return file;

@@ -11,16 +11,16 @@ import { explainRefusal, type Refusal, refusalIn } from "./changed-host-key";
 import type { Route } from "./login";
 import { NO_SHELL } from "./login-shell";
 import { noteRoute, recordedPlace, recordsFolder } from "./records";
-import { leaveConnection, lentConnection, type Seat } from "./run-sharing";
+import { leaveConnection, commandConnection, type ProvisionerSlot } from "./run-sharing";
 import { RAN_NOTHING, runSession, type Session, type SessionOptions } from "./session";
 import { NO_SOCKET } from "./sharing";
-import { type KnownHosts, knownHostsOf, SSH_COULD_NOT_CONNECT, stepArgs } from "./ssh-args";
-import { reserveTurns } from "./turns";
+import { type KnownHosts, knownHostsOf, SSH_COULD_NOT_CONNECT, provisionerSshArgs } from "./ssh-args";
+import { reserveTimeSlots } from "./rate-limit";
 
 /** sshd drops connections at random, or answers late, when many come at once (MaxStartups). */
-export const TURNED_AWAY =
+export const DROPPED =
   /kex_exchange_identification|banner exchange|Connection (?:closed|reset)|Not allowed at this time/;
-const TURNED_AWAY_TRIES = 5;
+const DROPPED_TRIES = 5;
 
 /** How long a machine may refuse connections, in minutes. */
 const REFUSED_MINUTES = 4;
@@ -30,7 +30,7 @@ export interface MachineContext {
   readonly agents: ReadonlyMap<string, KeyAgent>;
   /** A folder that only this process uses. */
   readonly scratch: string;
-  readonly seat?: Seat;
+  readonly slot?: ProvisionerSlot;
   readonly terraformPid: number;
   /** How long to wait for a machine that boots, in seconds. */
   readonly timeoutSec: number;
@@ -95,7 +95,7 @@ export class Machine {
       if (failure?.kind !== "unreachable" || this.isGone || options.signal?.aborted) return outcome;
       report({ isOfConnection: true });
       if (!log.includes("Connection refused")) {
-        if (tries++ === TURNED_AWAY_TRIES || !TURNED_AWAY.test(log)) return outcome;
+        if (tries++ === DROPPED_TRIES || !DROPPED.test(log)) return outcome;
         await sleep(1_000 + Math.random() * 2_000);
         continue;
       }
@@ -118,8 +118,8 @@ export class Machine {
   }
 
   /** Like `run`, and like Terraform's own provisioners, it waits for a machine that is rebooting. It prints why it waits. */
-  public async runPatiently(command: string, options: RunOptions = {}): Promise<Outcome> {
-    const pause = this.patience();
+  public async runWhenUp(command: string, options: RunOptions = {}): Promise<Outcome> {
+    const pause = this.retryBudget();
     for (let last = ""; ;) {
       const outcome = await this.run(command, { ...options, failsIfRefused: true });
       if (!outcome.isLost || options.signal?.aborted) return outcome;
@@ -133,7 +133,7 @@ export class Machine {
   }
 
   /** Returns a function that pauses before the next try, or returns undefined once the time is up or Terraform was killed. */
-  public patience(): () => Promise<void> | undefined {
+  public retryBudget(): () => Promise<void> | undefined {
     const { timeoutSec, terraformPid } = this.context;
     const until = Date.now() + timeoutSec * 1000;
     let tries = 0;
@@ -144,19 +144,19 @@ export class Machine {
 
   /** A single try. */
   public async runOnce(command: string, options: RunOptions = {}): Promise<Outcome> {
-    const { agents, scratch, seat } = this.context;
+    const { agents, scratch, slot } = this.context;
     const { knownHosts = knownHostsOf(this.route.machine) } = options;
     const own = knownHostsOf(this.route.machine).file === knownHosts.file;
     const shared =
       !this.canShare || !own
         ? undefined
-        : seat
-          ? await seat.connection(this.route)
-          : lentConnection(this.route.machine);
-    if (shared === undefined || !fs.existsSync(shared.socket)) await this.awaitTurns(1);
+        : slot
+          ? await slot.connection(this.route)
+          : commandConnection(this.route.machine);
+    if (shared === undefined || !fs.existsSync(shared.socket)) await this.awaitTimeSlots(1);
     // The messages of ssh go to a file, so they never mix with the errors of the command.
     const log = path.join(scratch, `ssh-${sessions++}.log`);
-    const args = stepArgs(this.route, { agents, knownHosts, log, sharing: shared?.options });
+    const args = provisionerSshArgs(this.route, { agents, knownHosts, log, sharing: shared?.options });
     const onErrors = options.isQuiet ? undefined : (text: string) => void process.stderr.write(text);
     const ended = await runSession(args, command, { onErrors, ...options }).finally(
       () => shared && leaveConnection(shared),
@@ -173,8 +173,8 @@ export class Machine {
   }
 
   /** Reserves time slots and waits for the first, if the machine limits connections. */
-  public async awaitTurns(count: number): Promise<void> {
-    const wait = reserveTurns(recordsFolder(), this.record, count);
+  public async awaitTimeSlots(count: number): Promise<void> {
+    const wait = reserveTimeSlots(recordsFolder(), this.record, count);
     if (wait === 0) return;
     progress(
       `${this.record} limits connections by ufw: waiting ${Math.ceil(wait / 1000)} s to connect; ` +

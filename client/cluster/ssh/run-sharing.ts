@@ -9,13 +9,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { succeeds } from "../../../lib/contracts/attempt";
 import { sha256 } from "../../../lib/contracts/hash";
 import { expandHome, textOf } from "../../ssh-keys/read-key";
-import { isHeldByOther, tryLock, unlock } from "../../system/process-lock";
+import { isLockedByOther, tryLock, unlock } from "../../system/process-lock";
 import type { Login, Route } from "./login";
 import { recordText } from "./records";
-import { CLOSE_LOGINS, LENT_LOGINS, type LentLogin, OPENING } from "./sharing";
+import { CLOSE_LOGINS, SHARED_LOGINS, type SharedLogin, OPENING } from "./sharing";
 
 /** sshd allows 10 sessions on a connection (MaxSessions). A provisioner has one on each machine, and its last may still be closing. */
-const STEPS_PER_CONNECTION = 8;
+const SLOTS_PER_CONNECTION = 8;
 const POLL_MS = 50;
 
 /** A connection that a session may use. */
@@ -26,7 +26,7 @@ export interface SharedConnection {
 }
 
 /** A numbered slot that a running provisioner locks. It limits how many share one connection. */
-export class Seat {
+export class ProvisionerSlot {
   /** @param group number of the connection that this provisioner uses on each machine */
   private constructor(
     public readonly folder: string,
@@ -38,25 +38,25 @@ export class Seat {
    *
    * @returns undefined if the folder cannot be used
    */
-  public static take(terraformPid: number): Seat | undefined {
+  public static take(terraformPid: number): ProvisionerSlot | undefined {
     // Not in TMPDIR or the home directory: the path of a socket has at most 104 bytes, and network drives have no sockets.
     const folder = `/tmp/cdktf-mesos-ssh-${process.getuid?.()}-${terraformPid}`;
     const isNew = succeeds(() => fs.mkdirSync(folder, { mode: 0o700 }));
     if (!ownFile(folder)?.isDirectory()) return undefined;
-    let seat = 0;
-    while (!tryLock(`${folder}/seat-${seat}`))
-      if (!fs.existsSync(`${folder}/seat-${seat++}`)) return undefined;
+    let slot = 0;
+    while (!tryLock(`${folder}/seat-${slot}`))
+      if (!fs.existsSync(`${folder}/seat-${slot++}`)) return undefined;
     if (isNew) {
       // Terraform waits for every process that has its output open.
       spawn("bash", [CLOSE_LOGINS, folder, `${terraformPid}`], { cwd: "/", detached: true, stdio: "ignore" })
         .on("error", () => undefined)
         .unref();
     }
-    return new Seat(folder, Math.floor(seat / STEPS_PER_CONNECTION));
+    return new ProvisionerSlot(folder, Math.floor(slot / SLOTS_PER_CONNECTION));
   }
 
   /** Does some work under a named lock that all provisioners of the run share. */
-  public async inTurn<T>(name: string, work: () => Promise<T>): Promise<T> {
+  public async withLock<T>(name: string, work: () => Promise<T>): Promise<T> {
     const lock = path.join(this.folder, `${name}.turn`);
     while (fs.existsSync(this.folder) && !tryLock(lock)) await sleep(5 * POLL_MS);
     return work().finally(() => unlock(lock));
@@ -65,15 +65,15 @@ export class Seat {
   /** The connection for a route. It waits while another provisioner opens it: many begin at once, and each would log in. */
   public async connection(route: Route): Promise<SharedConnection | undefined> {
     if (!fs.existsSync(this.folder)) return undefined;
-    const lent = this.group === 0 ? lentConnection(route.machine) : undefined;
-    if (lent !== undefined) return lent;
+    const shared = this.group === 0 ? commandConnection(route.machine) : undefined;
+    if (shared !== undefined) return shared;
     // The route has the name of the record, so a machine that replaces another at its address gets its own connection.
     const hash = sha256(JSON.stringify(route)).slice(0, 12);
     const socket = path.join(this.folder, `${hash}-${this.group}.socket`);
     const opener = `${socket}.opener`;
     // A session of this provisioner may stay open until the next one has ended.
     if (!fs.existsSync(socket) && !tryLock(opener))
-      while (!fs.existsSync(socket) && isHeldByOther(opener)) await sleep(POLL_MS);
+      while (!fs.existsSync(socket) && isLockedByOther(opener)) await sleep(POLL_MS);
     return { socket, options: [...OPENING, `ControlPath=${socket}`] };
   }
 }
@@ -84,13 +84,13 @@ export function leaveConnection({ socket }: SharedConnection): void {
 }
 
 /** The connection with exactly this login that the command around Terraform shares. Only that command opens or closes it. */
-export function lentConnection(login: Login): SharedConnection | undefined {
-  const list = process.env[LENT_LOGINS];
+export function commandConnection(login: Login): SharedConnection | undefined {
+  const list = process.env[SHARED_LOGINS];
   if (!list || !ownFile(list) || recordText(login.record) === "") return undefined;
   const lines = fs.readFileSync(list, "utf8").split("\n");
   const [socket] =
     lines
-      .map((line) => line.split("\t") as LentLogin)
+      .map((line) => line.split("\t") as SharedLogin)
       .find(
         ([socket, address, record, user, port, keyFile]) =>
           [address, record, user, port].join() ===

@@ -36,8 +36,8 @@ const POLL_MS = 20;
  * If a proxy fails there, it may have to ask for a password. The last try is a login of its own, which shows the proxy's errors.
  */
 function loginFor(cluster: DeployedCluster, host: string, tries: number) {
-  const mayAsk = tries === 1 && process.stdin.isTTY && cluster.bastion === undefined;
-  const login = sshArgs(cluster, host, tries === 0 || mayAsk ? "open" : "own");
+  const mayPrompt = tries === 1 && process.stdin.isTTY && cluster.bastion === undefined;
+  const login = sshArgs(cluster, host, tries === 0 || mayPrompt ? "open" : "own");
   return { login, sparesProxy: tries === 0 && isOpening(login) };
 }
 
@@ -155,7 +155,7 @@ export function onEach(
  *
  * @throws Error with the message of each host, when none does
  */
-export function firstToAnswer(cluster: DeployedCluster, hosts: readonly string[]): string {
+export function firstReachable(cluster: DeployedCluster, hosts: readonly string[]): string {
   const errors: string[] = [];
   for (const host of hosts) {
     const { status, stderr } = runOn(cluster, host, "true");

@@ -31,8 +31,8 @@ export const OPENING = ["ControlMaster=auto", `ControlPersist=${IDLE_SEC}`];
 export const NO_SOCKET = /^(?:unix_listener|muxserver_listen)/m;
 
 /** Names a file in which a command lists its connections for the provisioners, each as a line with tabs. */
-export const LENT_LOGINS = "CDKTF_MESOS_SSH_LOGINS";
-export type LentLogin = [
+export const SHARED_LOGINS = "CDKTF_MESOS_SSH_LOGINS";
+export type SharedLogin = [
   socket: string,
   address: string,
   record: string,
@@ -103,7 +103,7 @@ function socketFor(login: Login): string | undefined {
     folder ??= createFolder();
     const [socket, list] = [`${folder}/${sockets.size}.socket`, `${folder}/logins`];
     fs.appendFileSync(list, `${socket}\t${key}\n`);
-    process.env[LENT_LOGINS] = list;
+    process.env[SHARED_LOGINS] = list;
     sockets.set(key, socket);
     return socket;
   } catch {

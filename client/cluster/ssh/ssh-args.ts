@@ -12,7 +12,7 @@ import {
   replaceFile,
 } from "./records";
 import { type Sharing, sharingOptions, UNSHARED } from "./sharing";
-import { takeTurn } from "./turns";
+import { takeTimeSlot } from "./rate-limit";
 
 /** Exit code of ssh itself; any other is the command's. */
 export const SSH_COULD_NOT_CONNECT = 255;
@@ -30,7 +30,7 @@ const COMMAND_OPTIONS = [
 ];
 
 /** sntrup761 takes a tenth of a second of the processor for each login. */
-const STEP_OPTIONS = ["KexAlgorithms=-sntrup761x25519-sha512*", "ConnectTimeout=15"];
+const PROVISIONER_OPTIONS = ["KexAlgorithms=-sntrup761x25519-sha512*", "ConnectTimeout=15"];
 
 /**
  * The kinds of key in the order in which Terraform asks for them.
@@ -71,7 +71,7 @@ export function sshArgs(cluster: DeployedCluster, host: string, sharing: Sharing
     const more = via ? [proxyOption(argsOf(via))] : [];
     // Only a new login records a host key.
     const shared = sharingOptions(login, known.isStrict ? sharing : "own");
-    if (!shared.isOpen) takeTurn(recordsFolder(), login.record);
+    if (!shared.isOpen) takeTimeSlot(recordsFolder(), login.record);
     const options = [...shared.options, ...COMMAND_OPTIONS, ...more];
     return ["-i", agent?.identity ?? login.keyFile, ...loginArgs(login, agent, known, options)];
   };
@@ -82,7 +82,7 @@ export function sshArgs(cluster: DeployedCluster, host: string, sharing: Sharing
 }
 
 /** How the ssh of a provisioner connects. */
-export interface StepLogin {
+export interface ProvisionerLogin {
   readonly agents: ReadonlyMap<string, KeyAgent>;
   readonly knownHosts: KnownHosts;
   /** File for the messages of ssh itself. */
@@ -95,16 +95,20 @@ export interface StepLogin {
  * Arguments for a provisioner's ssh. Like Terraform, it ignores the user's configuration. It never reads a key file: ssh is particular
  * about line ends and permissions, and would also use the files beside it.
  */
-export function stepArgs({ machine, bastion }: Route, step: StepLogin): string[] {
-  const { agents, knownHosts, log, sharing = UNSHARED } = step;
+export function provisionerSshArgs({ machine, bastion }: Route, settings: ProvisionerLogin): string[] {
+  const { agents, knownHosts, log, sharing = UNSHARED } = settings;
   const agent = agents.get(machine.keyFile);
   const options = [
     ...sharing,
-    ...STEP_OPTIONS,
+    ...PROVISIONER_OPTIONS,
     `IdentityFile=${agent?.identity === undefined ? "none" : `"${agent.identity}"`}`,
     ...(knownHosts.isStrict ? [] : [`HostKeyAlgorithms=${TERRAFORM_KINDS}`]),
     ...(bastion
-      ? [proxyOption(stepArgs({ machine: bastion }, { agents, log, knownHosts: knownHostsOf(bastion) }))]
+      ? [
+          proxyOption(
+            provisionerSshArgs({ machine: bastion }, { agents, log, knownHosts: knownHostsOf(bastion) }),
+          ),
+        ]
       : []),
   ];
   return ["-F", "none", "-E", log, ...loginArgs(machine, agent, knownHosts, options)];

@@ -22,7 +22,7 @@ export type Purpose = "change" | "plan" | "read";
 const RENEW_MS = 40_000;
 
 /** The copies whose lock this process holds. */
-let held: StateCopies | undefined;
+let locked: StateCopies | undefined;
 
 /** The copies of some stacks, and of all others on the same clusters, for the time of one command. */
 export class StateCopies {
@@ -82,7 +82,7 @@ export class StateCopies {
    * @throws Error with the fix, if the cluster is locked, or a copy is outdated, has diverged or belongs to another project
    */
   public async open(purpose: Purpose): Promise<boolean> {
-    if (this.clusters.length === 0 || held !== undefined) return false;
+    if (this.clusters.length === 0 || locked !== undefined) return false;
     if (purpose !== "read") await this.prepareSimulation();
     const stacks = this.stacks.filter(
       ({ local }) => local.isLocal && (purpose === "change" || !local.isBusy),
@@ -98,16 +98,16 @@ export class StateCopies {
     for (const stack of stacks) {
       if (isForced()) stack.force();
       else if (stack.local.stack === this.closing) stack.giveUpMarks();
-      if (stack.obstacle !== undefined && purpose !== "read") throw new Error(stack.obstacle);
+      if (stack.blocker !== undefined && purpose !== "read") throw new Error(stack.blocker);
       if (stack.fetch()) hasFetched = true;
-      if (stack.obstacle !== undefined) warn(stack.obstacle);
+      if (stack.blocker !== undefined) warn(stack.blocker);
       // An override waits for the user to confirm the plan.
       else if (writes && !stack.isForced && (await stack.save()))
         progress(`${stack.local.stack}: updated the masters' copy of the state`);
     }
-    if (hasFetched) for (const master of this.all) if (master.isNode) master.keepHostKey();
+    if (hasFetched) for (const master of this.all) if (master.isNode) master.recordHostKey();
     for (const [{ isGuest }, masters] of this.masters) if (!isGuest) await shareSecret(this.project, masters);
-    if (purpose === "change") this.hold();
+    if (purpose === "change") this.retainLock();
     else this.release();
     return hasFetched;
   }
@@ -120,7 +120,8 @@ export class StateCopies {
     await stack?.mark();
     // If no master has answered, the scripts check the state as in a plain apply, in case one comes back.
     // On AWS, a master that is replaced never does.
-    const isGuarded = this.all.some(({ isHeld }) => isHeld) || this.clusters.every(({ isOnAws }) => isOnAws);
+    const isGuarded =
+      this.all.some(({ hasLock }) => hasLock) || this.clusters.every(({ isOnAws }) => isOnAws);
     if (isGuarded) process.env.CDKTF_MESOS_STATE_GUARDED = "true";
     try {
       await apply();
@@ -137,7 +138,7 @@ export class StateCopies {
 
   /** Uploads the states that have changed. */
   public async save(): Promise<void> {
-    if (held === this) for (const stack of this.stacks) if (stack.local.isLocal) await stack.save();
+    if (locked === this) for (const stack of this.stacks) if (stack.local.isLocal) await stack.save();
   }
 
   /** Removes the empty state of a destroyed stack, here and on the masters. */
@@ -156,7 +157,7 @@ export class StateCopies {
   private readonly release = (): void => {
     process.off("exit", this.release);
     for (const master of this.all) master.close();
-    if (held === this) held = undefined;
+    if (locked === this) locked = undefined;
   };
 
   private get all(): Master[] {
@@ -191,9 +192,9 @@ export class StateCopies {
     return fetched.length > 0;
   }
 
-  private hold(): void {
+  private retainLock(): void {
     // eslint-disable-next-line @typescript-eslint/no-this-alias -- applies happen far from the start of their command
-    held = this;
+    locked = this;
     const renew = () => (this.renewal = Promise.allSettled(this.all.map((one) => one.renew())));
     this.timer = setInterval(renew, RENEW_MS).unref();
   }
@@ -230,7 +231,7 @@ export class StateCopies {
     this.masters.set(cluster, masters);
     // one at a time, so that of two commands, one gets all locks
     if (locks) for (const master of masters) await master.change(["report"]);
-    else await Promise.all(masters.map((one) => one.look()));
+    else await Promise.all(masters.map((one) => one.fetchReport()));
   }
 
   private async reconnect(): Promise<void> {
@@ -279,23 +280,23 @@ export class StateCopies {
 }
 
 /** Runs an apply under the lock that this command holds. Without one, the library's scripts mark the copy as outdated. */
-export function keepingCopy(stack: string, apply: () => Promise<void>): Promise<void> {
-  return held?.during(stack, apply) ?? apply();
+export function withStateUpload(stack: string, apply: () => Promise<void>): Promise<void> {
+  return locked?.during(stack, apply) ?? apply();
 }
 
 /** The same as `forget`, under the lock that this command holds. Each copy slows every deploy down, and previews come and go. */
 export async function forgetState(stack: string): Promise<void> {
-  await held?.forget(stack);
+  await locked?.forget(stack);
 }
 
 /** The same as `refuseRecovering`, for the lock that this command holds. */
 export function refuseUnfinishedRecovery(): void {
-  held?.refuseRecovering();
+  locked?.refuseRecovering();
 }
 
 /** The same as `withoutSecret`, for the lock that this command holds. */
 export function clustersWithoutSecret(): string[] {
-  return held?.withoutSecret ?? [];
+  return locked?.withoutSecret ?? [];
 }
 
 /** The clusters of some stacks, and those that share a stack with them. */

@@ -35,13 +35,13 @@ interface Fields {
   renamed: never;
 }
 
-export type Answer<Kind extends keyof Fields = keyof Fields> = {
+export type KeepStateResponse<Kind extends keyof Fields = keyof Fields> = {
   [One in Kind]: { readonly kind: One } & Readonly<Record<Fields[One], string>>;
 }[Kind];
 
 /** It skips a line that a lost connection has cut off. */
-export function answersIn(output: string): Answer[] {
-  return (output.match(/^\{.*"\}(?=\n)/gm) ?? []).map((line) => JSON.parse(line) as Answer);
+export function responsesIn(output: string): KeepStateResponse[] {
+  return (output.match(/^\{.*"\}(?=\n)/gm) ?? []).map((line) => JSON.parse(line) as KeepStateResponse);
 }
 
 /** Ends the token of a command that locks only for an upload, for which a plain apply waits. */

@@ -11,8 +11,8 @@ import { runSessionSync } from "../ssh/session";
 import { sshArgs } from "../ssh/ssh-args";
 import type { DeclaredCluster } from "./declared-clusters";
 import { hasEnded, ownName } from "./holder";
-import { type Answer, answersIn, keepStateCall, REFUSED } from "./keep-state";
-import { type Kept, versionOf } from "./rules";
+import { type KeepStateResponse, responsesIn, keepStateCall, REFUSED } from "./keep-state";
+import { type Stored, versionOf } from "./rules";
 
 const VERSION_KEYS = ["lineage", "serial", "digest"] as const;
 
@@ -23,8 +23,8 @@ export class Master {
   /** Why the last request has failed, if it has. */
   public problem?: string;
   /** Whether it has given this command the lock. */
-  public isHeld = false;
-  private report: readonly Answer[] = [];
+  public hasLock = false;
+  private report: readonly KeepStateResponse[] = [];
   private readonly record: string;
 
   constructor(
@@ -65,7 +65,7 @@ export class Master {
     return this.report.some((one) => one.kind === "recovering" && one.environment === environment);
   }
 
-  public kept(key: string): Kept {
+  public stored(key: string): Stored {
     const [header, mark] = [this.fact("copy", key), this.fact("mark", key)];
     const { revision, lineage = "", serial, digest, content = "" } = header ?? {};
     const copy = digest ? { lineage, serial: Number(serial), revision: Number(revision), digest } : undefined;
@@ -83,7 +83,7 @@ export class Master {
    * @returns undefined after a `problem`
    * @throws Error if the master refuses
    */
-  public async ask(args: readonly string[], data = ""): Promise<Answer[] | undefined> {
+  public async request(args: readonly string[], data = ""): Promise<KeepStateResponse[] | undefined> {
     const { command, input } = keepStateCall(this.cluster.name, args, data);
     // detached, so that Ctrl-C does not end an upload
     const options = { input, detached: true };
@@ -92,14 +92,15 @@ export class Master {
     );
     this.problem =
       status === 0 || status === REFUSED ? undefined : printable(stderr.trim().split("\n").at(-1) ?? "");
-    if (status !== REFUSED) return status === 0 ? answersIn(stdout) : undefined;
-    const [refusal] = answersIn(stdout);
+    if (status !== REFUSED) return status === 0 ? responsesIn(stdout) : undefined;
+    const [refusal] = responsesIn(stdout);
     if (refusal?.kind !== "locked")
       throw new Error(
         `another folder has changed the cluster ${this.cluster.name} meanwhile; run this command again`,
       );
     const { token, seconds, who } = refusal;
-    if (hasEnded(token) && (await this.ask(["unlock", token])) !== undefined) return this.ask(args, data);
+    if (hasEnded(token) && (await this.request(["unlock", token])) !== undefined)
+      return this.request(args, data);
     throw new Locked(
       `the cluster ${this.cluster.name} is locked by ${printable(who)}; try again when that command has ended. ` +
         `If it was killed, the lock expires in ${seconds} s`,
@@ -108,23 +109,23 @@ export class Master {
 
   /** The same under the lock, which it takes or renews. Each of these actions ends with a report. */
   public async change(args: readonly string[], data?: string): Promise<boolean> {
-    const isDone = this.hear(await this.ask(["lock", this.token, ownName(), ...args], data));
-    this.isHeld ||= isDone;
+    const isDone = this.noteReport(await this.request(["lock", this.token, ownName(), ...args], data));
+    this.hasLock ||= isDone;
     return isDone;
   }
 
   /** Gets a report, and changes nothing. */
-  public async look(): Promise<boolean> {
-    return this.hear(await this.ask(["report"]));
+  public async fetchReport(): Promise<boolean> {
+    return this.noteReport(await this.request(["report"]));
   }
 
   /** Renews the lock. It leaves the report alone, which a later request may have overtaken. */
   public async renew(): Promise<void> {
-    if (this.isHeld) await this.ask(["lock", this.token, ownName()]);
+    if (this.hasLock) await this.request(["lock", this.token, ownName()]);
   }
 
   /** Records the host key that it has shown, unless one is recorded. */
-  public keepHostKey(): void {
+  public recordHostKey(): void {
     if (this.isRecorded || !fs.existsSync(recordFile(this.draft))) return;
     const keys = fs.readFileSync(recordFile(this.draft), "utf8");
     fs.writeFileSync(
@@ -135,23 +136,23 @@ export class Master {
 
   /** Releases the lock. */
   public async unlock(): Promise<void> {
-    if (this.isHeld) await this.ask(["unlock", this.token]);
-    this.isHeld = false;
+    if (this.hasLock) await this.request(["unlock", this.token]);
+    this.hasLock = false;
   }
 
   /** The same while the process exits, when only synchronous code runs. It also removes a host key that was not recorded. */
   public close(): void {
-    if (this.isHeld) {
+    if (this.hasLock) {
       const { command, input } = keepStateCall(this.cluster.name, ["unlock", this.token]);
       runSessionSync(sshArgs(this.recordedLogin, this.host), command, input);
     }
-    this.isHeld = false;
+    this.hasLock = false;
     fs.rmSync(recordFile(this.draft), { force: true });
   }
 
   /** Closes it without a request, because the machine may be gone. */
   public abandon(): void {
-    this.isHeld = false;
+    this.hasLock = false;
     this.close();
   }
 
@@ -169,14 +170,17 @@ export class Master {
     return { ...this.login, instanceIds: new Map([[this.host, isKnown ? this.record : this.draft]]) };
   }
 
-  private hear(report: readonly Answer[] | undefined): boolean {
+  private noteReport(report: readonly KeepStateResponse[] | undefined): boolean {
     this.report = report ?? this.report;
     return report !== undefined;
   }
 
   /** @param key of a stack's copy */
-  private fact<Kind extends Answer["kind"]>(kind: Kind, key?: string): Answer<Kind> | undefined {
+  private fact<Kind extends KeepStateResponse["kind"]>(
+    kind: Kind,
+    key?: string,
+  ): KeepStateResponse<Kind> | undefined {
     const found = this.report.find((one) => one.kind === kind && (!("key" in one) || one.key === key));
-    return found as Answer<Kind> | undefined;
+    return found as KeepStateResponse<Kind> | undefined;
   }
 }

@@ -21,7 +21,7 @@ export interface Mark extends Omit<Version, "digest"> {
 }
 
 /** A master's copy of a stack's state, and the mark if that copy is outdated. */
-export interface Kept {
+export interface Stored {
   /** Only if it is whole. */
   readonly copy?: Copy & { readonly text: string };
   /** In place of a copy that cannot be read, with its version if that is still known. */
@@ -30,7 +30,7 @@ export interface Kept {
 }
 
 /** The copies and marks of all masters, combined. */
-export interface Newest extends Omit<Kept, "mark"> {
+export interface Newest extends Omit<Stored, "mark"> {
   /** The highest of any copy, whole or not; 0 if there is none. */
   readonly revision: number;
   readonly marks: readonly Mark[];
@@ -67,10 +67,10 @@ export function versionOf(text: string): Local["state"] {
     const { lineage, serial, resources, outputs, encrypted_data } = JSON.parse(text) as StateFile;
     if (!/^\S+$/.test(lineage ?? "") || !Number.isInteger(serial)) return undefined;
     const content = JSON.stringify([lineage, resources, outputs, encrypted_data]);
-    const steps = resources?.flatMap(({ type, name, instances }) =>
+    const provisioners = resources?.flatMap(({ type, name, instances }) =>
       type === "null_resource" && !JOB_VERSION.test(name) ? instances : [],
     );
-    const isStub = steps?.every(({ status }) => status === "tainted") ?? false;
+    const isStub = provisioners?.every(({ status }) => status === "tainted") ?? false;
     return { lineage, serial, digest: sha256(content), isStub };
   } catch {
     return undefined;
@@ -81,8 +81,8 @@ export function versionOf(text: string): Local["state"] {
  * The newest whole copy, and the marks on the newest of all. A master that has missed an upload may still have a mark that is settled.
  * The result has `damaged` only if no master has that version whole.
  */
-export function newest(all: readonly Kept[]): Newest {
-  const revisionOf = ({ copy, damaged }: Kept) => (copy ?? damaged?.was)?.revision ?? 0;
+export function newest(all: readonly Stored[]): Newest {
+  const revisionOf = ({ copy, damaged }: Stored) => (copy ?? damaged?.was)?.revision ?? 0;
   const sorted = [...all].sort((a, b) => revisionOf(b) - revisionOf(a));
   const revision = revisionOf(sorted[0] ?? {});
   const current = sorted.filter((one) => revisionOf(one) === revision);

@@ -22,16 +22,16 @@ export function lacksSecret(masters: readonly Master[]): boolean {
 /** Saves the secret that most masters of a cluster have, unless this folder has it anyway. Locked masters that lack it get it too. */
 export async function shareSecret(project: string, masters: readonly Master[]): Promise<void> {
   // New servers may get any passwords.
-  if (masters[0] && masters.every((one) => one.isHeld && !one.hasJoined))
+  if (masters[0] && masters.every((one) => one.hasLock && !one.hasJoined))
     forgetPasswordHash(project, masters[0].cluster.name);
   if (masters[0]?.cluster.isOnAws && lacksSecret(masters)) return giveSecret(project, masters);
   const votes = ({ secret }: Master) => masters.filter((one) => one.secret === secret).length;
   const [source] = masters.filter(({ secret }) => secret !== undefined).sort((a, b) => votes(b) - votes(a));
   const [line, id, encoded = ""] = SECRET_LINE.exec(source?.secret ?? "") ?? [];
   if (source === undefined || line === undefined) return;
-  const lacking = masters.filter((one) => one.isHeld && one.hasJoined && one.secret === undefined);
+  const lacking = masters.filter((one) => one.hasLock && one.hasJoined && one.secret === undefined);
   // one with other passwords refuses it
-  await Promise.allSettled(lacking.map((one) => one.ask(["keep_secret"], line)));
+  await Promise.allSettled(lacking.map((one) => one.request(["keep_secret"], line)));
 
   const { cluster, login } = source;
   const secret = Buffer.from(encoded, "base64").toString();
@@ -55,13 +55,13 @@ export async function shareSecret(project: string, masters: readonly Master[]): 
 
 /** On AWS, no resource sends the secret. The masters recognize it by its hash among this folder's, which may be those of other clusters. */
 async function giveSecret(project: string, masters: readonly Master[]): Promise<void> {
-  const held = masters.filter(({ isHeld }) => isHeld);
-  if (held[0] === undefined) return;
-  for (const [id, secret] of ownSecrets(project, held[0].cluster)) {
-    const answers = await held[0].ask(["compare"], passwordHash(secret)).catch(() => undefined);
-    if (answers?.[0]?.kind !== "same") continue;
+  const locked = masters.filter(({ hasLock }) => hasLock);
+  if (locked[0] === undefined) return;
+  for (const [id, secret] of ownSecrets(project, locked[0].cluster)) {
+    const responses = await locked[0].request(["compare"], passwordHash(secret)).catch(() => undefined);
+    if (responses?.[0]?.kind !== "same") continue;
     const line = `${id} ${Buffer.from(secret).toString("base64")}`;
-    return void (await Promise.allSettled(held.map((one) => one.ask(["keep_secret"], line))));
+    return void (await Promise.allSettled(locked.map((one) => one.request(["keep_secret"], line))));
   }
 }
 

@@ -9,7 +9,7 @@ import { ownName } from "./holder";
 import type { LocalCopy } from "./local-copy";
 import { writePrivately } from "./notes";
 import type { Master } from "./master";
-import { canRepair, compare, hasResult, type Kept, type Newest, newest, NO_LINEAGE } from "./rules";
+import { canRepair, compare, hasResult, type Stored, type Newest, newest, NO_LINEAGE } from "./rules";
 
 const FORCE = `npx ${COMMAND} deploy --force-state`;
 
@@ -45,7 +45,7 @@ export class StackCopy {
   }
 
   /** Why this folder must not change the stack, and the fix. */
-  public get obstacle(): string | undefined {
+  public get blocker(): string | undefined {
     const { revision, copy, damaged, marks } = this.newest;
     const [local, { stack, file }] = [this.local.read(), this.local];
     const isOverridden = this.forced?.revision === revision;
@@ -103,7 +103,7 @@ export class StackCopy {
     if (this.isStranger) return;
     this.local.noteToken(token);
     const mark = `${token} ${state?.lineage ?? NO_LINEAGE} ${state?.serial ?? 0} ${ownName()}`;
-    for (const master of this.masters().filter(({ isHeld }) => isHeld))
+    for (const master of this.masters().filter(({ hasLock }) => hasLock))
       await master.change(["mark", ...this.seenOn(master), `${revision}`, mark]);
   }
 
@@ -125,7 +125,7 @@ export class StackCopy {
   public async drop(): Promise<void> {
     const { key } = this.local;
     for (const master of this.masters())
-      if (Object.values(master.kept(key)).some(Boolean)) await master.change(["drop", key]);
+      if (Object.values(master.stored(key)).some(Boolean)) await master.change(["drop", key]);
   }
 
   /** Removes the empty state of a destroyed preview everywhere. The masters remember its lineage and its lost applies, because other clones still have those states. */
@@ -143,8 +143,8 @@ export class StackCopy {
    */
   public async forgetClosed(): Promise<boolean> {
     const [{ key, stack }, { state, text, tokens }] = [this.local, this.local.read()];
-    for (const master of this.masters().filter(({ isHeld }) => isHeld)) {
-      const lineage = lineageOf(master.kept(key));
+    for (const master of this.masters().filter(({ hasLock }) => hasLock)) {
+      const lineage = lineageOf(master.stored(key));
       if (this.isClosed(lineage)) await master.change(["drop", key, lineage]);
     }
     if (![state?.lineage, ...tokens].some((one) => this.isClosed(one))) return false;
@@ -161,11 +161,11 @@ export class StackCopy {
     const [{ copy, revision: seen }, local, { key, isBusy }] = [this.newest, this.local.read(), this.local];
     const [{ state, synced, text }, relation] = [local, compare(local, copy)];
     if (state === undefined || isBusy || this.isStranger || this.isBehind) return false;
-    if (this.obstacle !== undefined) throw new Error(this.obstacle);
+    if (this.blocker !== undefined) throw new Error(this.blocker);
     const nodes = this.masters().filter(({ isNode }) => isNode);
-    const kept = nodes.map((one) => one.kept(key));
-    if (kept.every((one) => one.mark === undefined && one.copy?.digest === state.digest)) {
-      if (nodes.length > 0 || this.masters().every(({ isHeld }) => isHeld)) this.local.noteSynced(copy);
+    const stored = nodes.map((one) => one.stored(key));
+    if (stored.every((one) => one.mark === undefined && one.copy?.digest === state.digest)) {
+      if (nodes.length > 0 || this.masters().every(({ hasLock }) => hasLock)) this.local.noteSynced(copy);
       return false;
     }
     if (copy !== undefined && relation !== "same" && copy.digest !== synced?.digest)
@@ -185,12 +185,12 @@ export class StackCopy {
 
   /** The master refuses a change if it has got another mark since its report. */
   private seenOn(master: Master): [key: string, token: string] {
-    return [this.local.key, master.kept(this.local.key).mark?.token ?? "none"];
+    return [this.local.key, master.stored(this.local.key).mark?.token ?? "none"];
   }
 
   /** The copies and marks of all masters, combined. */
   public get newest(): Newest {
-    const all = this.masters().map((one) => one.kept(this.local.key));
+    const all = this.masters().map((one) => one.stored(this.local.key));
     return newest(all.filter((one) => !this.isClosed(lineageOf(one))));
   }
 
@@ -215,7 +215,7 @@ export class StackCopy {
   }
 }
 
-function lineageOf({ copy, mark }: Kept): string {
+function lineageOf({ copy, mark }: Stored): string {
   return (copy ?? mark)?.lineage ?? NO_LINEAGE;
 }
 

@@ -9,7 +9,7 @@ import { backupTable, describeBackup } from "./backup-lines";
 import type { DeployedVolume } from "./deployed-volumes";
 import { jobRepositories } from "./job-repositories";
 import { type Backup, type Named, NO_LOCK, type Repository, Restic, snapshotsIn } from "./restic";
-import { type HeldVolume, heldStep, identityOf, isCutOffArchive } from "./volume-data";
+import { type LockedVolume, runLockedAction, identityOf, isCutOffArchive } from "./volume-data";
 
 export { describeBackup } from "./backup-lines";
 
@@ -119,19 +119,19 @@ export async function chooseBackup(
  */
 export async function unpackBackup(
   cluster: DeployedCluster,
-  volume: HeldVolume,
+  volume: LockedVolume,
   backup: FoundBackup,
 ): Promise<void> {
-  if (!(await unpacksWhole(cluster, volume, backup))) throw await refusalOf(cluster, volume, backup);
+  if (!(await unpacksWhole(cluster, volume, backup))) throw await cutOffRefusal(cluster, volume, backup);
   const current = await identityOf(cluster, volume);
   const { id, origin } = identityAfter(backup, current, randomBytes(8).toString("hex"));
-  await heldStep(cluster, volume, "label", `${id} ${origin}`);
+  await runLockedAction(cluster, volume, "label", `${id} ${origin}`);
 }
 
 /** The end marker proves that the archive has all files. Its size then proves that the seal follows. */
 async function unpacksWhole(
   cluster: DeployedCluster,
-  volume: HeldVolume,
+  volume: LockedVolume,
   backup: FoundBackup,
 ): Promise<boolean> {
   const { repository, short_id: id, tags } = backup;
@@ -149,7 +149,11 @@ async function unpacksWhole(
 }
 
 /** Names the newest whole backup of the same cluster and name, if possible of the same volume. */
-async function refusalOf(cluster: DeployedCluster, volume: HeldVolume, cut: FoundBackup): Promise<Error> {
+async function cutOffRefusal(
+  cluster: DeployedCluster,
+  volume: LockedVolume,
+  cut: FoundBackup,
+): Promise<Error> {
   const refusal = `the backup ${cut.short_id} is cut off, so it was not restored`;
   const { backups } = await search([cut.repository], "--path", cut.paths.join());
   const others = backups.filter(

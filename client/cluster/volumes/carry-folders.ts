@@ -5,12 +5,12 @@ import { pipeline } from "node:stream/promises";
 import { COMMAND, progress } from "../../terminal/print";
 import type { DeployedCluster } from "../deployed-cluster";
 import { relieve, reuse } from "../machines/relieve";
-import { askReplicas, isStopped } from "../replicas";
+import { queryReplicas, isStopped } from "../replicas";
 import { outputOf } from "../ssh/stream";
 import { type DeployedVolume, foldersOnAws } from "./deployed-volumes";
 import { startEmpty, startVolumeData, switchData, unpack } from "./volume-data";
-import { holdingVolume, holdingVolumes, type Operation } from "./volume-lock";
-import { askVolumes, type SeenVolume } from "./volume-states";
+import { withVolumeLock, withVolumeLocks, type Operation } from "./volume-lock";
+import { queryVolumes, type SeenVolume } from "./volume-states";
 import { startUsers, stopUsers, usersOf } from "./volume-users";
 
 const MOVE: Operation = { kind: "move" };
@@ -34,7 +34,7 @@ export interface Replacement {
  */
 export async function carryFolders({ cluster, machines, acceptLoss, replace }: Replacement): Promise<void> {
   const old = await cluster();
-  const folders = await askVolumes(
+  const folders = await queryVolumes(
     old,
     foldersOnAws(old).filter(({ machine = "" }) => machines.includes(machine)),
   );
@@ -49,7 +49,7 @@ export async function carryFolders({ cluster, machines, acceptLoss, replace }: R
   );
   try {
     const intact = folders.filter(({ seen }) => seen.state === "ok");
-    await replace(folders, () => holdingVolumes(old, intact, MOVE, () => save(old, intact)));
+    await replace(folders, () => withVolumeLocks(old, intact, MOVE, () => save(old, intact)));
   } catch (error) {
     await cluster()
       .then((now) => finishCarrying(now, true))
@@ -64,7 +64,7 @@ export async function carryFolders({ cluster, machines, acceptLoss, replace }: R
   const carried = foldersOnAws(renewed).filter((one) => folders.some(({ name }) => name === one.name));
   for (const volume of carried) {
     if (copyOf(volume) === undefined && unlisted.some(({ name }) => name === volume.name))
-      await holdingVolume(renewed, volume, MOVE, (held) => startEmpty(renewed, held));
+      await withVolumeLock(renewed, volume, MOVE, (locked) => startEmpty(renewed, locked));
     await putBack(renewed, volume);
   }
   await startUsers(renewed, services, carried);
@@ -78,7 +78,7 @@ export async function carryFolders({ cluster, machines, acceptLoss, replace }: R
  */
 export async function finishCarrying(cluster: DeployedCluster, justFailed = false): Promise<void> {
   const begun = foldersOnAws(cluster).filter((one) => filesOf(one).some(fs.existsSync));
-  const left = (await askVolumes(cluster, begun)).filter(isListed);
+  const left = (await queryVolumes(cluster, begun)).filter(isListed);
   if (left.length === 0) return;
   for (const volume of left) {
     if (volume.seen.state === "no-data") await putBack(cluster, volume);
@@ -99,7 +99,7 @@ function isListed({ seen }: SeenVolume): boolean {
 async function hasCurrentCopy(cluster: DeployedCluster, volume: DeployedVolume): Promise<boolean> {
   if (!fs.existsSync(savedFile(volume))) return false;
   const users = await usersOf(cluster, [volume]);
-  return (await askReplicas(cluster)).every(
+  return (await queryReplicas(cluster)).every(
     (replica) => !users.includes(replica.service) || isStopped(replica),
   );
 }
@@ -143,9 +143,9 @@ async function putBack(cluster: DeployedCluster, volume: DeployedVolume): Promis
   const file = copyOf(volume);
   if (file === undefined) return;
   progress(`copying ${volume.name} to the new ${volume.agent}`);
-  await holdingVolume(cluster, volume, MOVE, async (held) => {
-    await unpack(cluster, held, fs.createReadStream(file));
-    await switchData(cluster, held);
+  await withVolumeLock(cluster, volume, MOVE, async (locked) => {
+    await unpack(cluster, locked, fs.createReadStream(file));
+    await switchData(cluster, locked);
   });
 }
 

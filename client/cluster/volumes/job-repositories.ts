@@ -3,7 +3,7 @@ import { text } from "node:stream/consumers";
 import { repositoryFolder } from "../../../lib/contracts/backup-job";
 import type { BackupCommand, BackupVariable } from "../../../machines/protocol/requests/reports";
 import type { DeployedCluster } from "../deployed-cluster";
-import { askAny } from "../launcher";
+import { requestAny } from "../launcher";
 import { NotDeployed } from "../not-deployed";
 import { Interrupted, outputOf, ProgramError } from "../ssh/stream";
 import type { DeployedVolume } from "./deployed-volumes";
@@ -26,7 +26,7 @@ export async function jobFolders(cluster: DeployedCluster, volume: DeployedVolum
 }
 
 function jobCommands(cluster: DeployedCluster, { folder }: DeployedVolume): Promise<BackupCommand[]> {
-  return askAny(cluster, "backup-jobs", { folder }).catch((error: Error) => {
+  return requestAny(cluster, "backup-jobs", { folder }).catch((error: Error) => {
     if (error instanceof NotDeployed) return [];
     throw error;
   });

@@ -9,6 +9,6 @@ export function removalCommand(
   volume: Pick<VolumeRemoval, "root" | "resource" | "folder" | "fate" | "owner">,
 ): string {
   const { root, resource, folder, fate, owner } = volume;
-  const words = [`${root}/bin/volumes`, REMOVE_VERB, resource, folder, fate, ...(owner ? [owner] : [])];
-  return `sudo ${words.map(shellWord).join(" ")}`;
+  const args = [`${root}/bin/volumes`, REMOVE_VERB, resource, folder, fate, ...(owner ? [owner] : [])];
+  return `sudo ${args.map(shellWord).join(" ")}`;
 }

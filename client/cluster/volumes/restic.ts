@@ -6,7 +6,7 @@ import { feed, outputOf, type Stream, streamOf } from "../ssh/stream";
 import type { DeployedCluster } from "../deployed-cluster";
 import { type Identity, tagsOf } from "./backup-choice";
 import type { DeployedVolume } from "./deployed-volumes";
-import { type HeldVolume, unpack } from "./volume-data";
+import { type LockedVolume, unpack } from "./volume-data";
 
 const PASSWORDS = ["RESTIC_PASSWORD", "RESTIC_PASSWORD_FILE", "RESTIC_PASSWORD_COMMAND"];
 
@@ -37,7 +37,7 @@ export interface Repository {
   /** Runs restic, and returns its output. */
   read(...args: string[]): Promise<string>;
   /** Runs restic, and unpacks its output beside the data of a volume. */
-  unpack(cluster: DeployedCluster, volume: HeldVolume, ...args: string[]): Promise<void>;
+  unpack(cluster: DeployedCluster, volume: LockedVolume, ...args: string[]): Promise<void>;
 }
 
 /** A repository of restic, which runs on this computer. Each backup is one tar archive. */
@@ -93,7 +93,7 @@ export class Restic implements Repository {
     return summary.snapshot_id?.slice(0, 8) ?? "";
   }
 
-  public unpack(cluster: DeployedCluster, volume: HeldVolume, ...args: string[]): Promise<void> {
+  public unpack(cluster: DeployedCluster, volume: LockedVolume, ...args: string[]): Promise<void> {
     return unpack(cluster, volume, outputOf(this.start(...args)));
   }
 

@@ -20,7 +20,7 @@ interface Snapshot {
 
 type Disk = NonNullable<DeployedVolume["disk"]>;
 
-function placeOf({ region, address, stackFolder }: Disk): AwsPlace {
+function diskLocation({ region, address, stackFolder }: Disk): AwsPlace {
   if (stackFolder === undefined) return { region };
   return { region, provider: providerSettings(readStackOrNothing(stackFolder), address) };
 }
@@ -31,7 +31,7 @@ function placeOf({ region, address, stackFolder }: Disk): AwsPlace {
  * @throws Error if the AWS CLI fails, or there is none
  */
 export function newestSnapshot({ name }: Pick<DeployedVolume, "name">, disk: Disk): string {
-  const [id, place] = [disk.id, placeOf(disk)];
+  const [id, place] = [disk.id, diskLocation(disk)];
   const filter = ["--owner-ids", "self", "--filters", `Name=volume-id,Values=${id}`];
   const { Snapshots: all } = aws(place, "ec2", "describe-snapshots", ...filter) as { Snapshots: Snapshot[] };
   const [newest] = all
@@ -52,7 +52,7 @@ export async function makeSnapshot(
   pollMs = POLL_MS,
   signal?: AbortSignal,
 ): Promise<string> {
-  const [id, place] = [disk.id, placeOf(disk)];
+  const [id, place] = [disk.id, diskLocation(disk)];
   const tags = { [CLUSTER_TAG]: cluster, [VOLUME_TAG]: name, Name: `${cluster}-volume-${name}` };
   const Tags = Object.entries(tags).map(([Key, Value]) => ({ Key, Value }));
   const tagged = ["--tag-specifications", JSON.stringify([{ ResourceType: "snapshot", Tags }])];
@@ -62,8 +62,8 @@ export async function makeSnapshot(
   for (let failures = 0; snapshot.State === "pending";) {
     await sleep(pollMs, undefined, { signal });
     try {
-      const answer = aws(place, "ec2", "describe-snapshots", "--snapshot-ids", made);
-      [snapshot] = (answer as { readonly Snapshots: readonly [Snapshot] }).Snapshots;
+      const response = aws(place, "ec2", "describe-snapshots", "--snapshot-ids", made);
+      [snapshot] = (response as { readonly Snapshots: readonly [Snapshot] }).Snapshots;
       failures = 0;
     } catch (error) {
       if (++failures < MOST_FAILURES) continue;

@@ -3,7 +3,7 @@ import type { DeployedCluster } from "../deployed-cluster";
 import { hostsByAddress, machineName } from "../machine-names";
 import { hasCompleted, isStopped, type ReplicaStatus } from "../replicas";
 import { onEach, type RemoteRun } from "../ssh/run";
-import { ASKED_AGENTS, FULL, percentUsed, readState, VOLUMES } from "./volume-states";
+import { MAX_QUERIED_AGENTS, FULL, percentUsed, readState, VOLUMES } from "./volume-states";
 
 /** Has the files and the output of all containers of an agent. */
 const CONTAINERS = "/var/lib/mesos";
@@ -12,7 +12,7 @@ const CONTAINERS = "/var/lib/mesos";
 const LEAST_FREE = { bytes: 16 * 2 ** 20, inodes: 10 };
 
 /** No name of a volume begins with a colon. */
-const ASK =
+const STORAGE_QUERY =
   `${VOLUMES} status; ` +
   `sudo sh -c 'stat --file-system --format=":disk %S %b %a %c %d %n" ${CONTAINERS} /var/lib/cdktf-mesos-volumes/*/*'`;
 
@@ -22,9 +22,9 @@ const LOSSES: Readonly<Record<string, (name: string) => string>> = {
 };
 
 /** Queries the agents that are masters too. That needs no further login, so it can overlap the query for the replicas. */
-export function askStorageOfMasters(cluster: DeployedCluster): Promise<RemoteRun[]> {
+export function queryStorageOfMasters(cluster: DeployedCluster): Promise<RemoteRun[]> {
   const hosts = cluster.masters.filter((host) => cluster.agents.includes(host));
-  return onEach(cluster, hosts, ASK).catch(() => []);
+  return onEach(cluster, hosts, STORAGE_QUERY).catch(() => []);
 }
 
 /**
@@ -32,7 +32,7 @@ export function askStorageOfMasters(cluster: DeployedCluster): Promise<RemoteRun
  *
  * @param replicas all of the cluster
  * @param services those that count; by default all
- * @param known results of `askStorageOfMasters`
+ * @param known results of `queryStorageOfMasters`
  */
 export async function storageFaults(
   cluster: DeployedCluster,
@@ -54,10 +54,10 @@ export async function storageFaults(
   const hosts = new Set([
     ...(cluster.volumes ?? []).flatMap(({ name, host }) => (names.includes(name) ? host : [])),
     ...running.filter(({ volumes }) => volumes).flatMap(hostsOf),
-    ...[...new Set(running.flatMap(hostsOf))].slice(0, ASKED_AGENTS),
+    ...[...new Set(running.flatMap(hostsOf))].slice(0, MAX_QUERIED_AGENTS),
   ]);
   const reused = known.filter(({ host }) => hosts.delete(host));
-  return [...reused, ...(await onEach(cluster, [...hosts], ASK))].flatMap(({ host, stdout }) => {
+  return [...reused, ...(await onEach(cluster, [...hosts], STORAGE_QUERY))].flatMap(({ host, stdout }) => {
     const lost = names.flatMap((name) => {
       const cause = LOSSES[readState(stdout, name).state]?.(name);
       return cause === undefined ? [] : faultOf(usersOf(name, active), cause);

@@ -51,12 +51,12 @@ export class UploadSession {
 
   /** Asks what an upload would do. It changes nothing. */
   public async preview(): Promise<UploadPreview> {
-    return JSON.parse(await this.ask("preview")) as UploadPreview;
+    return JSON.parse(await this.request("preview")) as UploadPreview;
   }
 
   /** Uploads what the agent lacks, and prints its messages as they come. */
   public async upload(): Promise<void> {
-    const parts = await this.ask("survey");
+    const parts = await this.request("survey");
     const agent = streamOn(this.cluster, this.host, `${await this.receiver()} 2>&1`);
     createInterface({ input: Readable.from(agent.output) })
       .on("line", (line) => progress(printable(line)))
@@ -66,7 +66,7 @@ export class UploadSession {
   }
 
   /** Sends a request without files, and returns the response. */
-  public async ask(verb: "preview" | "survey" | "check" | "settle"): Promise<string> {
+  public async request(verb: "preview" | "survey" | "check" | "settle"): Promise<string> {
     const agent = streamOn(this.cluster, this.host, await this.receiver());
     return (await feed(this.run(verb), agent)).trim();
   }
@@ -100,9 +100,9 @@ export async function repeatUploads(
     }
     try {
       const session = new UploadSession(cluster, host, directory);
-      if (!(JSON.parse(await session.ask("check")) as UploadCheck).isOutdated) continue;
+      if (!(JSON.parse(await session.request("check")) as UploadCheck).isOutdated) continue;
       await session.upload();
-      await session.ask("settle");
+      await session.request("settle");
     } catch (error) {
       report((error as Error).message);
       process.exitCode = 1;

@@ -19,8 +19,8 @@ import { type Listing, type Marked, namesOfSwitch } from "./old-data";
 
 const SCRIPT = path.join(__dirname, "../bin/volume-data");
 
-/** A volume whose lock this command has; see `holdingVolume`. */
-export interface HeldVolume extends DeployedVolume {
+/** A volume whose lock this command has; see `withVolumeLock`. */
+export interface LockedVolume extends DeployedVolume {
   /** Identifies the holder to the script. */
   readonly operation: string;
 }
@@ -36,18 +36,21 @@ export async function volumeData(cluster: DeployedCluster, host: string, ...args
 }
 
 /** Starts the session that takes the lock of a volume. */
-export function startLockSession(cluster: DeployedCluster, { host, folder, operation }: HeldVolume): Stream {
+export function startLockSession(
+  cluster: DeployedCluster,
+  { host, folder, operation }: LockedVolume,
+): Stream {
   return detachedStreamOn(cluster, host, scriptLine(SCRIPT, ["lock-session", folder, operation]));
 }
 
 /** Runs an action of the script that needs the lock of a volume, and returns its output. */
-export function heldStep(
+export function runLockedAction(
   cluster: DeployedCluster,
-  { host, folder, operation }: HeldVolume,
-  step: "label" | "switch" | "switch-part" | "start-empty" | "finish" | "end-operation",
+  { host, folder, operation }: LockedVolume,
+  action: "label" | "switch" | "switch-part" | "start-empty" | "finish" | "end-operation",
   ...args: string[]
 ): Promise<string> {
-  return volumeData(cluster, host, step, folder, operation, ...args);
+  return volumeData(cluster, host, action, folder, operation, ...args);
 }
 
 /** The identity of a volume. A volume that has none gets one. */
@@ -67,7 +70,7 @@ export async function listingOf(cluster: DeployedCluster, volume: DeployedVolume
 /** Unpacks a tar archive beside the data of a volume. The end of the lock removes it again, unless it has become the data. */
 export async function unpack(
   cluster: DeployedCluster,
-  volume: HeldVolume,
+  volume: LockedVolume,
   archive: AsyncIterable<Buffer>,
 ): Promise<void> {
   const { host, folder, operation } = volume;
@@ -96,23 +99,27 @@ export interface SwitchOptions {
  */
 export async function switchData(
   cluster: DeployedCluster,
-  volume: HeldVolume,
+  volume: LockedVolume,
   { subPath, to = "incoming", kind }: SwitchOptions = {},
 ): Promise<boolean> {
-  if (subPath) return reportOld(volume, await heldStep(cluster, volume, "switch-part", subPath));
+  if (subPath) return reportOld(volume, await runLockedAction(cluster, volume, "switch-part", subPath));
   const { old, mark = "" } = namesOfSwitch(await listingOf(cluster, volume), kind);
-  return reportOld(volume, await heldStep(cluster, volume, "switch", to, old, mark));
+  return reportOld(volume, await runLockedAction(cluster, volume, "switch", to, old, mark));
 }
 
 /** Lets a volume that has lost its data start without any. */
-export async function startEmpty(cluster: DeployedCluster, volume: HeldVolume, kind?: Marked): Promise<void> {
+export async function startEmpty(
+  cluster: DeployedCluster,
+  volume: LockedVolume,
+  kind?: Marked,
+): Promise<void> {
   const { mark = "" } = namesOfSwitch(await listingOf(cluster, volume), kind);
-  await heldStep(cluster, volume, "start-empty", mark);
+  await runLockedAction(cluster, volume, "start-empty", mark);
 }
 
 /** Removes the marks of `switchData`, once the operation has reported its success. That success stands even if this fails. */
-export async function finishOperation(cluster: DeployedCluster, volume: HeldVolume): Promise<void> {
-  const finish = () => heldStep(cluster, volume, "finish");
+export async function finishOperation(cluster: DeployedCluster, volume: LockedVolume): Promise<void> {
+  const finish = () => runLockedAction(cluster, volume, "finish");
   await finish()
     .catch(finish)
     .catch(({ message }: Error) =>

@@ -11,13 +11,13 @@ import type { DeployedCluster } from "../deployed-cluster";
 import { type Intent, operating } from "../operations";
 import { firstLine } from "../ssh/stream";
 import type { DeployedVolume } from "./deployed-volumes";
-import { type HeldVolume, startLockSession } from "./volume-data";
+import { type LockedVolume, startLockSession } from "./volume-data";
 
 /** How often the session hears from this process, in milliseconds. It gives the lock up after two silent minutes. */
 const ALIVE_MS = 20_000;
 
 /** The response to the script's action `lock-session`. */
-interface Turn {
+interface LockResponse {
   readonly isHeld?: boolean;
   readonly holder?: string;
 }
@@ -30,16 +30,16 @@ export type Operation = Omit<Intent, "volumes">;
  *
  * @throws Error if one runs, and this one does not wait for it
  */
-export function holdingVolumes<T>(
+export function withVolumeLocks<T>(
   cluster: DeployedCluster,
   volumes: readonly DeployedVolume[],
   operation: Operation,
-  work: (volumes: HeldVolume[]) => Promise<T>,
+  work: (volumes: LockedVolume[]) => Promise<T>,
 ): Promise<T> {
-  const lockAll = ([first, ...others]: readonly DeployedVolume[], held: HeldVolume[]): Promise<T> =>
+  const lockAll = ([first, ...others]: readonly DeployedVolume[], locked: LockedVolume[]): Promise<T> =>
     first === undefined
-      ? work(held)
-      : locking(cluster, first, operation, (one) => lockAll(others, [...held, one]));
+      ? work(locked)
+      : locking(cluster, first, operation, (one) => lockAll(others, [...locked, one]));
   if (volumes.length === 0) return work([]);
   return operating(cluster, { ...operation, volumes: volumes.map(({ name }) => name) }, () =>
     lockAll(volumes, []),
@@ -47,29 +47,29 @@ export function holdingVolumes<T>(
 }
 
 /** The same for one volume. */
-export function holdingVolume<T>(
+export function withVolumeLock<T>(
   cluster: DeployedCluster,
   volume: DeployedVolume,
   operation: Operation,
-  work: (volume: HeldVolume) => Promise<T>,
+  work: (volume: LockedVolume) => Promise<T>,
 ): Promise<T> {
-  return holdingVolumes(cluster, [volume], operation, ([held]) => work(held as HeldVolume));
+  return withVolumeLocks(cluster, [volume], operation, ([locked]) => work(locked as LockedVolume));
 }
 
 async function locking<T>(
   cluster: DeployedCluster,
   volume: DeployedVolume,
   { kind, signal }: Operation,
-  work: (volume: HeldVolume) => Promise<T>,
+  work: (volume: LockedVolume) => Promise<T>,
 ): Promise<T> {
-  const held = { ...volume, operation: `${kind}-${randomBytes(8).toString("hex")}` };
+  const locked = { ...volume, operation: `${kind}-${randomBytes(8).toString("hex")}` };
   for (let tries = 0; ; tries++) {
     signal?.throwIfAborted();
-    const session = startLockSession(cluster, held);
+    const session = startLockSession(cluster, locked);
     const alive = setInterval(() => session.input.write("\n"), ALIVE_MS);
     try {
-      const { isHeld, holder } = JSON.parse((await firstLine(session)) || "{}") as Turn;
-      if (isHeld) return await work(held);
+      const { isHeld, holder } = JSON.parse((await firstLine(session)) || "{}") as LockResponse;
+      if (isHeld) return await work(locked);
       await session.ended;
       // An operation that is cleaning up has no name any more.
       if (tries === 0) progress(`waiting for a running ${holder || "operation"} of ${volume.name}`);

@@ -29,10 +29,10 @@ export type SeenVolume = DeployedVolume & { readonly seen: VolumeState };
 export const FULL = 90;
 
 /** On a large cluster, a login to every agent would take too long. */
-export const ASKED_AGENTS = 20;
+export const MAX_QUERIED_AGENTS = 20;
 
 /** Queries the states of volumes from their agents. */
-export async function askVolumes(
+export async function queryVolumes(
   cluster: DeployedCluster,
   volumes: readonly DeployedVolume[] = cluster.volumes ?? [],
 ): Promise<SeenVolume[]> {

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { COMMAND, ignoreClosedOutput, progress } from "../../terminal/print";
 import { isMereInterrupt, SafeStop } from "../../terraform/safe-stop";
 import type { DeployedCluster } from "../deployed-cluster";
-import { askJobs } from "../jobs";
+import { queryJobs } from "../jobs";
 import { mastersOf } from "../launcher";
 import { settled } from "../launcher/masters";
 import type { LauncherError } from "../launcher/session";
@@ -11,7 +11,7 @@ import { declaredReplicas } from "../replicas";
 import { Interrupted } from "../ssh/stream";
 import type { DeployedVolume } from "./deployed-volumes";
 import { repeatUploads } from "./uploads";
-import { type HeldVolume, heldStep, volumeData } from "./volume-data";
+import { type LockedVolume, runLockedAction, volumeData } from "./volume-data";
 
 /** Time in which npx passes the same Ctrl-C on again, in milliseconds. */
 const ECHO_MS = 600;
@@ -30,7 +30,7 @@ export async function usersOf(
 
 /** The deployed jobs that use one of these volumes. @throws Error if no master answers, because a job would stay stopped, or not stop */
 async function jobsOf(cluster: DeployedCluster, volumes: readonly DeployedVolume[]): Promise<string[]> {
-  const { jobs, isUnknown } = await askJobs(cluster);
+  const { jobs, isUnknown } = await queryJobs(cluster);
   if (isUnknown && volumes.length > 0)
     throw new Error(
       `no master has listed the jobs that use ${volumes.map(({ name }) => name).join(", ")}; run this command again`,
@@ -79,14 +79,14 @@ export async function startUsers(
 }
 
 async function start(cluster: DeployedCluster, service: string): Promise<void> {
-  const answers = await mastersOf(cluster).each("start", { name: service, isOfOperation: true });
+  const responses = await mastersOf(cluster).each("start", { name: service, isOfOperation: true });
   const isNew = ({ code }: LauncherError) => code === "not-installed" || code === "no-launcher";
   settled(
-    answers.map((one) => (one.error && isNew(one.error) ? { host: one.host, result: undefined } : one)),
+    responses.map((one) => (one.error && isNew(one.error) ? { host: one.host, result: undefined } : one)),
     mastersOf(cluster).nameOf,
   );
   progress(
-    answers.some(({ result }) => result?.staysStopped)
+    responses.some(({ result }) => result?.staysStopped)
       ? `${service} stays stopped, because it was stopped by hand`
       : `starting ${service}`,
   );
@@ -96,7 +96,7 @@ async function start(cluster: DeployedCluster, service: string): Promise<void> {
 export function whileStopped<T>(
   cluster: DeployedCluster,
   services: readonly string[],
-  volumes: readonly HeldVolume[],
+  volumes: readonly LockedVolume[],
   change: () => Promise<T>,
 ): Promise<T> {
   return withLateStop(cluster, services, volumes, (stop) => stop().then(change));
@@ -106,7 +106,7 @@ export function whileStopped<T>(
 export async function withLateStop<T>(
   cluster: DeployedCluster,
   services: readonly string[],
-  volumes: readonly HeldVolume[],
+  volumes: readonly LockedVolume[],
   change: (stop: () => Promise<void>) => Promise<T>,
 ): Promise<T> {
   const state: { guard?: SafeStop; interrupts: number; hasFailed?: true } = { interrupts: 0 };
@@ -137,14 +137,15 @@ export async function withLateStop<T>(
 async function startAgain(
   cluster: DeployedCluster,
   services: readonly string[],
-  volumes: readonly HeldVolume[],
+  volumes: readonly LockedVolume[],
   state: { readonly interrupts: number; readonly hasFailed?: true },
 ): Promise<void> {
   const before = state.interrupts;
   if (before > 0) await sleep(ECHO_MS);
   if (state.hasFailed) {
     // A switch goes on without its ssh, or may have been killed halfway.
-    for (const volume of volumes) await heldStep(cluster, volume, "end-operation").catch(() => undefined);
+    for (const volume of volumes)
+      await runLockedAction(cluster, volume, "end-operation").catch(() => undefined);
   }
   const failure = await startUsers(cluster, services, volumes).catch((error: Error) => error);
   if (state.interrupts > before) return startAgain(cluster, services, volumes, state);

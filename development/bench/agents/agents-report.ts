@@ -35,7 +35,7 @@ export function agentsReport(results: AgentResults): Findings {
   return {
     text: `The master's share is extrapolated from ${hasMesos ? "a real Mesos" : "a server in Node"}.`,
     details: detailsOf(results),
-    verdicts: [
+    goals: [
       atMost(3.5, "% of one processor for an agent at rest", total(agent.restShare) * 100),
       atMost(
         60,

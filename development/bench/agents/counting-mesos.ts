@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { type Answer, sendAnswer } from "../../../simulation/mesos/http/answer";
-import { assetAnswer, isAsset, WEBUI_DIR } from "../../../simulation/mesos/http/assets";
-import { answerAsMaster } from "../../../simulation/mesos/http/master-api";
+import { type ApiResponse, sendResponse } from "../../../simulation/mesos/http/response";
+import { assetResponse, isAsset, WEBUI_DIR } from "../../../simulation/mesos/http/assets";
+import { respondAsMaster } from "../../../simulation/mesos/http/master-api";
 import type { AgentOrder } from "../../../simulation/mesos/running-cluster";
 import { RunningTasks } from "../isolation/running-tasks";
 import { MASTER } from "../launcher/bench-mesos";
@@ -19,7 +19,7 @@ export class CountingMesos extends RunningTasks {
   private readonly ending = new Set<string>();
   private seen: Omit<Requests, "perSec">[] = [];
   private readonly sockets = new WeakSet<object>();
-  private readonly states = new WeakMap<object, Answer>();
+  private readonly states = new WeakMap<object, ApiResponse>();
 
   /** The requests while something happens, as if all agents asked like the measured one. */
   async requestsDuring(action: () => Promise<unknown>): Promise<Requests[]> {
@@ -46,11 +46,11 @@ export class CountingMesos extends RunningTasks {
     super.order(order);
   }
 
-  protected override async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  protected override async respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { url: path = "", socket, headers } = request;
     if (!isAsset(path) && !/^(?:\/master)?\/state(?:\.json)?$/.test(path))
-      return super.answer(request, response);
-    const answer = isAsset(path) ? assetAnswer(path, (file) => this.locate(file)) : this.stateAnswer();
+      return super.respond(request, response);
+    const answer = isAsset(path) ? assetResponse(path, (file) => this.locate(file)) : this.stateResponse();
     const isOfAgents = headers.authorization === `Basic ${btoa(AGENT_LOGIN)}`;
     this.seen.push({
       path,
@@ -59,7 +59,7 @@ export class CountingMesos extends RunningTasks {
       bytes: answer.body?.length ?? 0,
     });
     this.sockets.add(socket);
-    sendAnswer(response, answer);
+    sendResponse(response, answer);
   }
 
   private locate(file: string): string {
@@ -70,11 +70,11 @@ export class CountingMesos extends RunningTasks {
   }
 
   /** It is built once for each state, to leave the processors to the measured programs. */
-  private stateAnswer(): Answer {
+  private stateResponse(): ApiResponse {
     const { state } = this;
     const answer =
       this.states.get(state) ??
-      answerAsMaster(
+      respondAsMaster(
         { method: "GET", url: "/state", body: "" },
         { state, address: MASTER, now: Date.now() / 1000 },
       );

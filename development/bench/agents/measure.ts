@@ -35,9 +35,9 @@ const mesos = new CountingMesos(trial.tasks, trial.agents, labelsOf);
 const master = new RoutedMaster(`${folder}/master`, mesos, names);
 const agent = new MeasuredAgent(`${folder}/agent`, trial.group);
 
-function until(what: string, holds: () => unknown): Promise<void> {
+function until(what: string, isMet: () => unknown): Promise<void> {
   return within(LIMIT_SEC, what, async () => {
-    if (!(await holds())) throw new Error(`the launcher's log ends with:\n${master.log}`);
+    if (!(await isMet())) throw new Error(`the launcher's log ends with:\n${master.log}`);
   });
 }
 
@@ -50,7 +50,7 @@ async function start(): Promise<void> {
   createServer((_, response) => response.end()).listen(PORT);
   mesos.run = master.path("run");
   master.launch(names);
-  await until("the takeover of all tasks", () => mesos.isHeld && master.read("run/mesos-routes/lag"));
+  await until("the takeover of all tasks", () => mesos.areAllActive && master.read("run/mesos-routes/lag"));
   const own = mesos.tasksOn(AGENT);
   agent.start(own);
   await until("the agent's rules", () =>
@@ -89,7 +89,7 @@ async function changeRoutes(): Promise<void> {
   }
 }
 
-async function askMetrics(): Promise<void> {
+async function queryMetrics(): Promise<void> {
   if (!(await get(":6781/agent")).includes("mesos_route_copies"))
     throw new Error("the metrics lack the routes");
 }
@@ -113,7 +113,7 @@ const TRIALS: { [Kind in keyof Figures]: () => Promise<Figures[Kind]> } = {
     await settled;
     const rest = await costOf(() => sleep(REST_SEC * 1000));
     const memory = agent.memory();
-    const metrics = await costOf(askMetrics);
+    const metrics = await costOf(queryMetrics);
     const restShare = each(rest.usedSec, (used) => used / rest.seconds);
     const beyondRest = ({ usedSec, seconds }: Omit<typeof rest, "result">, times = CHANGED.length) =>
       each(usedSec, (used, unit) => (used - seconds * (restShare[unit] ?? 0)) / times);
@@ -129,7 +129,7 @@ const TRIALS: { [Kind in keyof Figures]: () => Promise<Figures[Kind]> } = {
   },
   async small() {
     const [waitSec, memory] = [await updateTasks(), agent.memory()];
-    await askMetrics();
+    await queryMetrics();
     return { waitSec, memory, monitoredMemory: agent.memory() };
   },
   async leader() {

@@ -1,6 +1,6 @@
 import { createServer } from "node:http";
-import { jsonAnswer, sendAnswer } from "../../../simulation/mesos/http/answer";
-import { assetAnswer, isAsset, WEBUI_DIR } from "../../../simulation/mesos/http/assets";
+import { jsonResponse, sendResponse } from "../../../simulation/mesos/http/response";
+import { assetResponse, isAsset, WEBUI_DIR } from "../../../simulation/mesos/http/assets";
 import type { JsonObject } from "../../../simulation/mesos/http/json";
 import { MASTER_PORT } from "../../../simulation/mesos/http/mesos-release";
 import { largeState } from "../large-cluster";
@@ -11,5 +11,5 @@ const state = JSON.parse(largeState()) as JsonObject;
 const locate = (file: string): string => file.replace(WEBUI_DIR, process.argv[2] ?? "");
 
 createServer(({ url = "" }, response) =>
-  sendAnswer(response, isAsset(url) ? assetAnswer(url, locate) : jsonAnswer(state)),
+  sendResponse(response, isAsset(url) ? assetResponse(url, locate) : jsonResponse(state)),
 ).listen(MASTER_PORT, MASTER);

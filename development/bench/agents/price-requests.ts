@@ -20,7 +20,7 @@ const [folder = "", requestsText = "", mesosMaster] = process.argv.slice(2);
 const LEAST = { times: 5, seconds: 0.5 };
 const LIMIT_SEC = 120;
 
-async function ask(path: string, isReusing = false): Promise<Buffer> {
+async function fetchBody(path: string, isReusing = false): Promise<Buffer> {
   const request = get(`http://${MASTER}:${MASTER_PORT}${path}`, isReusing ? {} : { agent: false });
   const [response] = (await once(request, "response")) as [IncomingMessage];
   if (response.statusCode !== 200) throw new Error(`the master answers ${response.statusCode} for ${path}`);
@@ -55,7 +55,7 @@ async function measure(): Promise<Prices> {
   async function priceOf(path: string, isReusing?: boolean): Promise<number> {
     const before = processorSec(master);
     for (let times = 1; ; times++) {
-      await ask(path, isReusing);
+      await fetchBody(path, isReusing);
       const used = processorSec(master) - before;
       if (times >= LEAST.times && used >= LEAST.seconds) return used / times;
     }
@@ -65,7 +65,7 @@ async function measure(): Promise<Prices> {
     return priceOf("/assets/file", isReusing);
   }
 
-  await within(LIMIT_SEC, "the start of the master", () => ask("/state"));
+  await within(LIMIT_SEC, "the start of the master", () => fetchBody("/state"));
   const sendSec: number[] = [];
   for (const { bytes, isReusing } of JSON.parse(requestsText) as Requests[])
     sendSec.push(await priceOfFile(bytes, isReusing));
@@ -74,7 +74,7 @@ async function measure(): Promise<Prices> {
     if ((await sleep(500, processorSec(master))) + 0.015 < processorSec(master))
       throw new Error("it is still busy");
   });
-  const state = String(await ask("/state"));
+  const state = String(await fetchBody("/state"));
   const tasks = state.match(/"statuses":/g)?.length ?? 0;
   if (tasks !== SIZE) throw new Error(`the master must know ${SIZE} tasks, got ${tasks}`);
   return { sendSec, buildSec: (await priceOf("/state")) - (await priceOfFile(state.length)) };

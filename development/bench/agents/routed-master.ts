@@ -67,8 +67,8 @@ export class RoutedMaster extends AmendingMaster {
     this.write(`${SCRIPTS}/applications/group0`, "app0\n");
     const policyOf = (number: number): Policy => ({
       mode: "enforce",
-      links: [1, 7, 100].map((step) => ({
-        to: `app${(number + step) % names.length}`,
+      links: [1, 7, 100].map((increment) => ({
+        to: `app${(number + increment) % names.length}`,
         protocol: "tcp",
         port: PORT,
       })),

@@ -1,4 +1,4 @@
-import { atMost, type Verdict } from "../goal";
+import { atMost, type GoalResult } from "../goal";
 import { markdownTable } from "../../results/markdown-table";
 import type { BootRun, Span } from "./boot-run";
 import type { Row } from "./waterfall";
@@ -13,7 +13,7 @@ export interface BootResults {
 }
 
 /** Parts of a boot that follow each other. */
-const STEPS = ["until cloud-init runs our command", "install-node", "waits for its secrets"];
+const PHASES = ["until cloud-init runs our command", "install-node", "waits for its secrets"];
 
 const SERVICE = /^SockShop\/(\w+)\/Resource$/;
 
@@ -32,7 +32,7 @@ export function bootTables({ floorSeconds, ours, prepared }: BootResults): strin
 }
 
 /** Compares the results with the goals of the project. */
-export function bootVerdicts({ floorSeconds, ours }: BootResults): Verdict[] {
+export function bootGoals({ floorSeconds, ours }: BootResults): GoalResult[] {
   return [
     atMost(1.8, "times the baseline to an open shop", ours.seconds / floorSeconds),
     atMost(0.5, "times the baseline for a machine's packages", packagesPart(ours) / floorSeconds),
@@ -43,7 +43,7 @@ export function bootVerdicts({ floorSeconds, ours }: BootResults): Verdict[] {
 export function timeline({ machines, resources }: BootRun): Row[] {
   const boots = [...machines].map(([name, spans]) => ({
     name,
-    spans: [...spans.filter((span) => STEPS.includes(span.name)), ...joining(spans)],
+    spans: [...spans.filter((span) => PHASES.includes(span.name)), ...joining(spans)],
   }));
   const services = resources.flatMap((span) => {
     const name = SERVICE.exec(span.name)?.[1];

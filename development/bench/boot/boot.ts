@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { makeMachineImage } from "../../../__tests__/drills/changes/machine-image";
 import type { Findings } from "../goal";
-import { bootTables, bootVerdicts, timeline } from "./boot-report";
+import { bootTables, bootGoals, timeline } from "./boot-report";
 import { bootOnce } from "./boot-run";
 import { floorOnce } from "./floor";
 import { measureInLab } from "./measure-in-lab";
@@ -25,7 +25,7 @@ export async function measureBoot(): Promise<Findings> {
     return {
       text: `![what each machine does, and when](${PICTURE})`,
       details: bootTables(results),
-      verdicts: bootVerdicts(results),
+      goals: bootGoals(results),
       pictures: { [PICTURE]: waterfall(timeline(results.ours)) },
     };
   } finally {

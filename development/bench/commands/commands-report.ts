@@ -46,7 +46,7 @@ export function commandsFindings(
         transfers.map(({ name, data, ours, plain }) => [`${name}, ${data}`, ...both(ours), ...both(plain)]),
       ),
     ].join("\n\n"),
-    verdicts: worst.map((one) =>
+    goals: worst.map((one) =>
       atMost(MOST_GROWTH, `times as long with ${many} services: ${one.name}`, growthOf(one)),
     ),
   };

@@ -76,9 +76,9 @@ export class Site {
   }
 
   /** Runs our command, or `cdktf` if the words begin with that. It must print the expected text, and exit with the code. */
-  public run(words: string, expected = "", code = 0): Promise<Cost> {
-    const [first = "", ...rest] = words.split(" ");
-    return this.measure(words, expected, async () => {
+  public run(args: string, expected = "", code = 0): Promise<Cost> {
+    const [first = "", ...rest] = args.split(" ");
+    return this.measure(args, expected, async () => {
       const run = await (first === "cdktf"
         ? this.project.cdktf(rest, this.options)
         : this.project.cdktfMesos([first, ...rest], this.options));
@@ -87,10 +87,10 @@ export class Site {
   }
 
   /** Runs a command that needs Ctrl-C, which it gets as soon as it prints that text. */
-  public runUntil(words: string, expected: string): Promise<Cost> {
+  public runUntil(args: string, expected: string): Promise<Cost> {
     let interrupt: () => unknown;
-    return this.measure(words, expected, async () => {
-      const { output } = await this.project.cdktfMesos(words.split(" "), {
+    return this.measure(args, expected, async () => {
+      const { output } = await this.project.cdktfMesos(args.split(" "), {
         env: this.options.env,
         onStart: (child) => (interrupt = () => child.kill("SIGINT")),
         onLine: (line) => line.includes(expected) && interrupt(),

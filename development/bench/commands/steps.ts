@@ -15,26 +15,26 @@ const DEPLOY = "deploy --auto-approve";
 const READS = 3;
 
 /** A command that changes nothing, so it can be repeated. */
-function read(words: string, expected = "", hasGoal = true): Step {
+function read(args: string, expected = "", hasGoal = true): Step {
   const play = async (site: Site) => {
     const runs: Cost[] = [];
-    while (runs.length < READS) runs.push(await site.run(words, expected));
+    while (runs.length < READS) runs.push(await site.run(args, expected));
     return medianOf(runs);
   };
-  return { name: `\`${words}\``, hasGoal, play };
+  return { name: `\`${args}\``, hasGoal, play };
 }
 
-function change(words: string, hasGoal = true): Step {
-  return { name: `\`${words}\``, hasGoal, play: (site) => site.run(words) };
+function change(args: string, hasGoal = true): Step {
+  return { name: `\`${args}\``, hasGoal, play: (site) => site.run(args) };
 }
 
-function forward(words: string): Step {
-  const play = async (site: Site) => site.runUntil(`${words} --port ${await freePort()}`, "Ctrl-C");
-  return { name: `\`${words}\``, hasGoal: true, play };
+function forward(args: string): Step {
+  const play = async (site: Site) => site.runUntil(`${args} --port ${await freePort()}`, "Ctrl-C");
+  return { name: `\`${args}\``, hasGoal: true, play };
 }
 
-function deploy(name: string, words: string, edit: (site: Site) => void, hasGoal = false): Step {
-  return { name, hasGoal, play: (site) => (edit(site), site.run(words)) };
+function deploy(name: string, args: string, edit: (site: Site) => void, hasGoal = false): Step {
+  return { name, hasGoal, play: (site) => (edit(site), site.run(args)) };
 }
 
 /**

@@ -32,8 +32,8 @@ export async function transfers(site: Site, set: keyof typeof DATA): Promise<Tra
   }
   const [remote, restic] = [`/var/lib/plain-${set}`, `restic --quiet --repo ${folder}/plain`];
   const found: Transfer[] = [];
-  async function compare(name: string, words: string, baseline: string, script: string): Promise<void> {
-    const [plain, ours] = [await site.shell(script), await site.run(words)];
+  async function compare(name: string, args: string, baseline: string, script: string): Promise<void> {
+    const [plain, ours] = [await site.shell(script), await site.run(args)];
     progress(`  ${name}, ${title}: ${ours.seconds.toFixed(2)} s, ${baseline}: ${plain.seconds.toFixed(2)} s`);
     found.push({ name, baseline, data: title, ours, plain });
   }

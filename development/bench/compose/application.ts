@@ -49,8 +49,8 @@ export class Application {
   }
 
   /** Whether an answer of a service shows all edits. Its last word differs with each start. */
-  public isCurrent(service: Service, answer: string): boolean {
-    return answer.startsWith(`${this.source(service)} ${this.versions[service]} `);
+  public isCurrent(service: Service, response: string): boolean {
+    return response.startsWith(`${this.source(service)} ${this.versions[service]} `);
   }
 
   private source(service: string): string {

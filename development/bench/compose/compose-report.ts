@@ -1,5 +1,5 @@
 import { markdownTable } from "../../results/markdown-table";
-import { type Findings, type Verdict } from "../goal";
+import { type Findings, type GoalResult } from "../goal";
 import { median } from "../median";
 import { ratio } from "../ratio";
 import { type SideName, type Step } from "./selection";
@@ -51,7 +51,7 @@ export function composeFindings(samples: readonly Sample[]): Findings {
   return {
     text: [...ratioTable(samples, latencies), ...requestTable(samples)].join("\n\n"),
     details: latencies.map((latency) => secondsTable(samples, latency)).join("\n\n"),
-    verdicts: [...timeVerdicts(samples, latencies), ...requestVerdicts(samples)],
+    goals: [...timeGoals(samples, latencies), ...requestGoals(samples)],
   };
 }
 
@@ -108,7 +108,7 @@ function requestTable(all: readonly Sample[]): string[] {
 }
 
 /** A step meets its goal only if it does so at each latency. */
-function timeVerdicts(samples: readonly Sample[], latencies: readonly number[]): Verdict[] {
+function timeGoals(samples: readonly Sample[], latencies: readonly number[]): GoalResult[] {
   return valuesOf(samples, "step").flatMap((step) => {
     const results = latencies.flatMap((latency) => {
       const [goal, runs] = [GOALS[step]?.[latency], where(samples, "latency", latency)];
@@ -125,9 +125,9 @@ function timeVerdicts(samples: readonly Sample[], latencies: readonly number[]):
   });
 }
 
-function requestVerdicts(samples: readonly Sample[]): Verdict[] {
+function requestGoals(samples: readonly Sample[]): GoalResult[] {
   const runs = where(samples, "side", "ours").filter(({ disruption }) => disruption);
-  const none = (count: keyof Disruption, goal: string): Verdict => ({
+  const none = (count: keyof Disruption, goal: string): GoalResult => ({
     goal,
     reached: `${total(runs, count)} of ${total(runs, "requests")}`,
     met: total(runs, count) === 0,

@@ -54,9 +54,9 @@ export async function dockerSide(
     urls: { web: await urlOf("web"), store: await urlOf("store") },
     deploy: "up --detach",
     build: "up --detach --build web",
-    run: (words) =>
-      workspace.succeed(`docker compose ${words}`, () =>
-        engine.run(`${compose} ${words}`, application.folder, verbose),
+    run: (args) =>
+      workspace.succeed(`docker compose ${args}`, () =>
+        engine.run(`${compose} ${args}`, application.folder, verbose),
       ),
   };
 }

@@ -49,8 +49,8 @@ export async function rehearsedSide(workspace: Workspace, application: Applicati
     urls: { web: `${url}/web`, store: `${url}/store` },
     deploy: DEPLOY,
     build: DEPLOY,
-    run: (words) =>
-      workspace.succeed(`cdktf-mesos ${words}`, () => project.cdktfMesos(words.split(" "), options)),
+    run: (args) =>
+      workspace.succeed(`cdktf-mesos ${args}`, () => project.cdktfMesos(args.split(" "), options)),
   };
 }
 

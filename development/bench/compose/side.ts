@@ -11,5 +11,5 @@ export interface Side {
   readonly deploy: string;
   readonly build: string;
   /** Runs the program, which must succeed, and returns its output. */
-  run(words: string): Promise<string>;
+  run(args: string): Promise<string>;
 }

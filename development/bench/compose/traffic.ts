@@ -8,7 +8,7 @@ export interface Visit {
   readonly sent: number;
   readonly ended: number;
   /** Undefined if it has failed. */
-  readonly answer?: string;
+  readonly reply?: string;
 }
 
 /** The effect of a restart on visitors. */
@@ -32,14 +32,14 @@ export function now(): number {
  *
  * @throws Error unless the status is 200
  */
-export async function ask(url: string, body?: string): Promise<string> {
+export async function fetchText(url: string, body?: string): Promise<string> {
   const options = { method: body ? "POST" : "GET", agent: false, signal: AbortSignal.timeout(REQUEST_MS) };
   const response = await new Promise<http.IncomingMessage>((resolve, reject) => {
     http.request(url, options, resolve).on("error", reject).end(body);
   });
-  const answer = await text(response);
+  const reply = await text(response);
   if (response.statusCode !== 200) throw new Error(`${url} answers with ${response.statusCode}`);
-  return answer;
+  return reply;
 }
 
 /** Sends requests at a steady rate, whether or not earlier ones have ended. */
@@ -52,8 +52,8 @@ export class Traffic {
   constructor(url: string, method: "GET" | "POST", perSecond: number) {
     const visit = async (): Promise<void> => {
       const [id, sent] = [randomUUID(), now()];
-      const answer = await ask(url, method === "POST" ? id : undefined).catch(() => undefined);
-      this.visits.push({ id, sent, ended: now(), answer });
+      const reply = await fetchText(url, method === "POST" ? id : undefined).catch(() => undefined);
+      this.visits.push({ id, sent, ended: now(), reply });
     };
     this.timer = setInterval(() => this.requests.push(visit()), 1000 / perSecond);
   }
@@ -67,9 +67,9 @@ export class Traffic {
 
 /** @param served the ids that the service has written down. A request that is not among them has failed, whatever its answer */
 export function disruptionOf(visits: readonly Visit[], served: readonly string[]): Disruption {
-  const good = visits.filter(({ id, answer }) => answer !== undefined && served.includes(id));
+  const good = visits.filter(({ id, reply }) => reply !== undefined && served.includes(id));
   const end = Math.max(...visits.map(({ ended }) => ended));
-  const answeredAt = (visit: Visit): number =>
+  const respondedAt = (visit: Visit): number =>
     good.includes(visit)
       ? visit.ended
       : Math.min(end, ...good.filter(({ sent }) => sent > visit.sent).map(({ ended }) => ended));
@@ -77,6 +77,6 @@ export function disruptionOf(visits: readonly Visit[], served: readonly string[]
     requests: visits.length,
     failed: visits.length - good.length,
     twice: visits.filter(({ id }) => served.indexOf(id) !== served.lastIndexOf(id)).length,
-    wait: Math.max(...visits.map((visit) => answeredAt(visit) - visit.sent)),
+    wait: Math.max(...visits.map((visit) => respondedAt(visit) - visit.sent)),
   };
 }

@@ -77,7 +77,7 @@ export function isolationReport({ agents, transfers, settings }: IsolationFigure
           `Seconds in ${mode}: links ${listed(linkSec)}; starts ${listed(startSec)}`,
       ),
     ].join("\n"),
-    verdicts: [
+    goals: [
       ...transfers.map(({ mtu, pairs }) =>
         atLeast(0.95, `times the throughput without rules, at MTU ${mtu}`, median(ratiosOf(pairs))),
       ),

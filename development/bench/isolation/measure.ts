@@ -45,7 +45,7 @@ const link = (to: string, port = PORT): PolicyLink => ({ to, protocol: "tcp", po
 function policiesIn(setting: Setting): Map<string, Policy> {
   const modeOf = (number: number) =>
     setting !== "mixed" ? setting : Math.floor(number / agents) % 2 === 0 ? "enforce" : "report";
-  const others = (number: number) => [1, 10, 100].map((step) => `app${(number + step) % SIZE}`);
+  const others = (number: number) => [1, 10, 100].map((increment) => `app${(number + increment) % SIZE}`);
   return new Map(
     names.map((name, number) => [
       name,
@@ -117,7 +117,7 @@ async function measure(): Promise<IsolationFigures> {
   await agent.start();
   for (const { service, address, container } of own) await agent.add(service, address, [1], { container });
   await within(LIMIT_SEC, "the takeover of all tasks", () => {
-    if (!mesos.isHeld) throw new Error(`not held: ${master.log}`);
+    if (!mesos.areAllActive) throw new Error(`not held: ${master.log}`);
   });
   const enforce = await measureSetting("enforce");
   const transfers = await measureThroughput(agent, {

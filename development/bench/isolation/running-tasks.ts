@@ -6,7 +6,7 @@ import { framework, type Labels } from "../large-cluster";
 import { SimulatedMesos } from "../launcher/simulated-mesos";
 
 /** Further agents are full with one task. The simulator would stall for seconds while 1,000 offers are declined. */
-const WITH_ROOM = 50;
+const WITH_CAPACITY = 50;
 
 /** The simulated Mesos with the tasks of the large cluster, whose launcher has just restarted. To start them would take minutes. */
 export class RunningTasks extends SimulatedMesos {
@@ -14,7 +14,7 @@ export class RunningTasks extends SimulatedMesos {
   constructor(tasks: number, agentCount?: number, labelsOf?: (number: number) => Labels) {
     super(tasks, agentCount);
     const agents = this.state.agents.map((one, index) =>
-      index < WITH_ROOM
+      index < WITH_CAPACITY
         ? one
         : { ...one, total: { ...one.total, scalars: { ...one.total.scalars, cpus: 0.2, mem: 256 } } },
     );
@@ -23,13 +23,13 @@ export class RunningTasks extends SimulatedMesos {
       const info = { ...one.info, principal: undefined, failoverSec: FAILOVER_SEC };
       return { ...one, info, process: undefined, active: false };
     });
-    this.step({ state: { ...this.state, agents, frameworks }, effects: [] });
+    this.applyTransition({ state: { ...this.state, agents, frameworks }, effects: [] });
     // The agents report no refused connections.
     createServer((_, response) => response.end()).listen(AGENT_PORT);
   }
 
   /** Whether the launcher holds all frameworks. */
-  get isHeld(): boolean {
+  get areAllActive(): boolean {
     return this.state.frameworks.every(({ active }) => active);
   }
 

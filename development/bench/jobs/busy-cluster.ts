@@ -3,8 +3,8 @@ import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { FAILOVER_SEC } from "../../../machines/runtime/model/framework-info";
 import { isLive, type Task } from "../../../simulation/mesos/cluster-state";
-import { answerAsAgent } from "../../../simulation/mesos/http/agent-api";
-import { readRequest, sendAnswer } from "../../../simulation/mesos/http/answer";
+import { respondAsAgent } from "../../../simulation/mesos/http/agent-api";
+import { readRequest, sendResponse } from "../../../simulation/mesos/http/response";
 import { taskJson, taskV1Json } from "../../../simulation/mesos/http/task-json";
 import { MESSAGES } from "../../../simulation/mesos/messages";
 import { resourcesOf } from "../../../simulation/mesos/resources";
@@ -85,9 +85,9 @@ export class BusyCluster {
       completed: own.filter((run) => !isLive(run)),
     };
     const call = await readRequest(request);
-    sendAnswer(
+    sendResponse(
       response,
-      answerAsAgent(call, { ...member.agent, tasks }, (file) => file),
+      respondAsAgent(call, { ...member.agent, tasks }, (file) => file),
     );
   }
 

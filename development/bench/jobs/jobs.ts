@@ -43,7 +43,7 @@ export async function measureJobs(): Promise<Findings> {
         `For ${runs} runs, the two masters send ${figures.agentRequests} further requests to agents.`,
       markdownTable(["master", "of one processor", "ratio"], rows),
     ].join("\n\n"),
-    verdicts: [
+    goals: [
       atLeast(due, "runs of those that were due", distinct),
       atMost(0, "runs twice", runs - distinct),
       atLeast(due, "successes in the record of each master", figures.recorded),

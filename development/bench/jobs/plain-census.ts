@@ -12,7 +12,7 @@ export async function plainCensusSec(): Promise<number> {
   const addresses = largeCluster()
     .map(({ agent }) => agent.address)
     .values();
-  const askRemaining = async () => {
+  const queryRemaining = async () => {
     for (const address of addresses) {
       const response = await fetch(`http://${address}:5051/api/v1`, {
         method: "POST",
@@ -24,6 +24,6 @@ export async function plainCensusSec(): Promise<number> {
     }
   };
   const begin = performance.now();
-  await Promise.all(Array.from({ length: AT_ONCE }, askRemaining));
+  await Promise.all(Array.from({ length: AT_ONCE }, queryRemaining));
   return (performance.now() - begin) / 1000;
 }

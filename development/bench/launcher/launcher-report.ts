@@ -35,7 +35,7 @@ export function launcherFindings({ isReal, rest, speed }: LauncherResults): Find
   return {
     text: `The starts use a ${isReal ? "real" : "simulated"} Mesos.`,
     details: rest.map(({ tasks, memoryMiB }) => `${tasks} tasks: ${memoryMiB.toFixed(0)} MiB`).join("\n"),
-    verdicts: [
+    goals: [
       ...rest.map(({ tasks, most, share }) =>
         atMost(most, `% of one processor with ${tasks} tasks`, share * 100),
       ),

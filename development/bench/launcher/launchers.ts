@@ -44,8 +44,8 @@ export class LauncherMachine extends MachineFolder {
   /** Installs this clone's launcher. Returns a function that starts it, with the command of its unit. */
   install(): () => void {
     cpSync(launcherFolder(), this.root, { recursive: true });
-    const words = this.setting("lib/mesos-launcher.service", "ExecStart").split(" ").slice(1);
-    const args = words.map((word) => word.replace("@LAUNCHER_ROOT@", this.root));
+    const tokens = this.setting("lib/mesos-launcher.service", "ExecStart").split(" ").slice(1);
+    const args = tokens.map((token) => token.replace("@LAUNCHER_ROOT@", this.root));
     return () => void this.start(process.execPath, args, true);
   }
 

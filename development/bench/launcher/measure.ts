@@ -54,7 +54,7 @@ async function atRest({ tasks }: Trial): Promise<RestFigures> {
   const mesos = new RunningTasks(tasks);
   const machine = new LauncherMachine(folder, mesos, names);
   machine.install()();
-  await secondsUntil(machine, () => mesos.isHeld);
+  await secondsUntil(machine, () => mesos.areAllActive);
   await sleep((STEADY_SEC + 2) * 1000);
   const [launcher] = [...machine.processes];
   if (launcher === undefined) throw new Error(`the launcher has ended: ${machine.log}`);

@@ -62,6 +62,6 @@ export async function startRealMesos(folder: string, master: string): Promise<Be
 
 function state(): Promise<MasterState | undefined> {
   return fetch(`http://${MASTER}:${MASTER_PORT}/state`)
-    .then((answer) => answer.json() as Promise<MasterState>)
+    .then((response) => response.json() as Promise<MasterState>)
     .catch(() => undefined);
 }

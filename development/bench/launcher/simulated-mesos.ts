@@ -7,8 +7,8 @@ import { FORMAT_RESOURCE } from "../../../lib/contracts/format";
 import { readCommandLine } from "../../../simulation/mesos/execute/command-line";
 import { ExecuteSession } from "../../../simulation/mesos/execute/session";
 import { fileText } from "../../../simulation/mesos/file-text";
-import { readRequest, sendAnswer } from "../../../simulation/mesos/http/answer";
-import { answerAsMaster } from "../../../simulation/mesos/http/master-api";
+import { readRequest, sendResponse } from "../../../simulation/mesos/http/response";
+import { respondAsMaster } from "../../../simulation/mesos/http/master-api";
 import { MASTER_PORT } from "../../../simulation/mesos/http/mesos-release";
 import { serveSubscription } from "../../../simulation/mesos/http/scheduler-api";
 import { parseResources } from "../../../simulation/mesos/resources";
@@ -39,7 +39,7 @@ export class SimulatedMesos extends RunningCluster implements BenchMesos {
     const total = parseResources(`cpus:8;mem:16384;disk:20000;ports:[31000-32000];${FORMAT_RESOURCE}:1`);
     for (let agent = 1; agent <= agents; agent++)
       this.happen({ kind: "agentUp", machine: `agent-${agent}`, address: address("10.0", agent), total });
-    createServer((request, response) => void this.answer(request, response)).listen(MASTER_PORT);
+    createServer((request, response) => void this.respond(request, response)).listen(MASTER_PORT);
     createSocketServer({ noDelay: true }, (socket) => {
       createInterface(socket)
         .on("error", () => socket.destroy())
@@ -90,13 +90,17 @@ export class SimulatedMesos extends RunningCluster implements BenchMesos {
     return this.state.frameworks.flatMap(({ tasks }) => tasks);
   }
 
-  protected async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const asked = await readRequest(request).catch(() => undefined);
-    if (asked === undefined) return;
-    const answer = answerAsMaster(asked, { state: this.state, address: MASTER, now: Date.now() / 1000 });
-    if (answer.event) this.happen(answer.event);
-    if (answer.subscription === undefined) sendAnswer(response, answer);
-    else serveSubscription(this, answer.subscription, response);
+  protected async respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const apiRequest = await readRequest(request).catch(() => undefined);
+    if (apiRequest === undefined) return;
+    const respond = respondAsMaster(apiRequest, {
+      state: this.state,
+      address: MASTER,
+      now: Date.now() / 1000,
+    });
+    if (respond.event) this.happen(respond.event);
+    if (respond.subscription === undefined) sendResponse(response, respond);
+    else serveSubscription(this, respond.subscription, response);
   }
 
   private execute(args: readonly string[], socket: Socket): void {

@@ -35,7 +35,7 @@ export async function measureRequests(): Promise<Findings> {
       `The log adds this to the processor time of a request: ${costs.join(", ")}. It has ${(100 * logged).toFixed(1)} % of the requests.`,
       markdownTable(["search", "requests found", "time, to that of `grep`"], rows),
     ].join("\n\n"),
-    verdicts: [
+    goals: [
       atLeast(0.9, "times the throughput without the log", share),
       atMost(3, "times the time of `grep` for the slowest search for lines", slowest),
     ],

@@ -89,6 +89,6 @@ function sentLine(number: number): string {
   const client = rare(1, "203.0.113.7", `198.51.${number % 61}.${number % 251}`);
   const id = randomUUID();
   const figures = `status=${rare(2, 500, 200)} bytes=${300 + (number % 40_000)} ms=${rare(3, 1500, number % 90)}`;
-  const asked = `method=GET path=${rare(4, "/login", `/notes/${number % 5000}`)} host=notes.example.com`;
-  return `${START + number * GAP_MS} web:3000:0 10.32.0.2 client=${client} ${figures} id=${id} ${asked}\n`;
+  const requested = `method=GET path=${rare(4, "/login", `/notes/${number % 5000}`)} host=notes.example.com`;
+  return `${START + number * GAP_MS} web:3000:0 10.32.0.2 client=${client} ${figures} id=${id} ${requested}\n`;
 }

@@ -8,7 +8,7 @@ import type { Rehearsal } from "../../../simulation/rehearsal";
 import type { Placement } from "../../../simulation/rehearsal/mesos/clusters";
 
 /** When a version first answered, in milliseconds since 1970; undefined if it did not. */
-export interface FirstAnswers {
+export interface FirstResponses {
   /** At the address of its task. */
   readonly task?: number;
   /** Through a router. */
@@ -41,13 +41,13 @@ export function frontEnds(account: Rehearsal): Placement[] {
  * Requests the home page in both ways, until a version has answered or the signal aborts. Call it before the deploy.
  * Requests begin when a new task has an address, because earlier ones would only slow the deploy.
  */
-export async function firstAnswers(
+export async function firstResponses(
   account: Rehearsal,
   version: number,
   signal: AbortSignal,
-): Promise<FirstAnswers> {
+): Promise<FirstResponses> {
   const old = frontEnds(account).map(({ task }) => task);
-  const firstAnswer = async (
+  const firstResponse = async (
     connect: (fresh: Placement) => Socket | undefined,
   ): Promise<number | undefined> => {
     while (!signal.aborted) {
@@ -61,9 +61,9 @@ export async function firstAnswers(
     return undefined;
   };
   const [task, shop] = await Promise.all([
-    firstAnswer(({ machine, address }) => account.dial(machine, FRONT_END_PORT, address)),
+    firstResponse(({ machine, address }) => account.dial(machine, FRONT_END_PORT, address)),
     // every agent has a router
-    firstAnswer(({ machine }) => account.dial(machine, ROUTER_PORT)),
+    firstResponse(({ machine }) => account.dial(machine, ROUTER_PORT)),
   ]);
   return { task, shop };
 }

@@ -1,5 +1,5 @@
 import { markdownTable } from "../../results/markdown-table";
-import { atMost, type Findings, type Verdict } from "../goal";
+import { atMost, type Findings, type GoalResult } from "../goal";
 import type { DEPLOYS, UpdateTimes } from "./update-run";
 import { ratio } from "../ratio";
 
@@ -34,7 +34,7 @@ export function updateTables({ ours, cdktf }: UpdateResults): Pick<Findings, "de
 }
 
 /** Compares the results with the goals of the project. */
-export function updateVerdicts({ ours, cdktf }: UpdateResults): Verdict[] {
+export function updateGoals({ ours, cdktf }: UpdateResults): GoalResult[] {
   return [
     atMost(0.4, "times cdktf's time for a deploy without changes", ours.unchanged / cdktf.unchanged),
     atMost(0.6, "times its time until a new version answers", ours.shopAnswer / cdktf.shopAnswer),

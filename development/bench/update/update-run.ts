@@ -5,7 +5,7 @@ import { outputOf } from "../../../simulation/project/command-run";
 import type { Rehearsal } from "../../../simulation/rehearsal";
 import type { RehearsedProject } from "../../../simulation/rehearsal/rehearsed-project";
 import { BOTH_STACKS } from "../../../__tests__/drills/cdktf-command";
-import { declareVersion, firstAnswers, frontEnds } from "./front-end";
+import { declareVersion, firstResponses, frontEnds } from "./front-end";
 
 /** The two commands that deploy, with the arguments that the manual gives them. */
 export const DEPLOYS = {
@@ -27,7 +27,7 @@ interface Deploy {
 }
 
 /** How long requests go on after the deploy has ended, if the new version has not answered yet. */
-const PATIENCE_MS = 10_000;
+const TIMEOUT_MS = 10_000;
 
 /**
  * Deploys both stacks of a running shop without changes.
@@ -57,13 +57,13 @@ export async function deployUpdate(
   const { account } = project;
   declareVersion(project.project, version);
   const stop = new AbortController();
-  const answers = firstAnswers(account, version, stop.signal);
+  const responses = firstResponses(account, version, stop.signal);
   const deployed = await deploy(project, command).catch((error: unknown) => {
     stop.abort();
     throw error;
   });
-  const timer = setTimeout(() => stop.abort(), PATIENCE_MS);
-  const { task, shop } = await answers;
+  const timer = setTimeout(() => stop.abort(), TIMEOUT_MS);
+  const { task, shop } = await responses;
   clearTimeout(timer);
   // the task, and the record of the release
   requireCreated(deployed, 2);

@@ -7,7 +7,7 @@ import {
 } from "../../../simulation/rehearsal/rehearsed-project";
 import type { Findings } from "../goal";
 import { medianOf } from "../median";
-import { type DeployTimes, type UpdateResults, updateTables, updateVerdicts } from "./update-report";
+import { type DeployTimes, type UpdateResults, updateTables, updateGoals } from "./update-report";
 import { deploy, DEPLOYS, deployUnchanged, deployUpdate } from "./update-run";
 
 const SOURCE = join(__dirname, "../../..");
@@ -18,8 +18,8 @@ export async function measureUpdate(): Promise<Findings> {
   const directory = mkdtempSync(join(tmpdir(), "cdktf-mesos-update-"));
   const project = await startRehearsedProject({ source: SOURCE, directory, connected: true });
   try {
-    const results = await deployInTurn(project);
-    return { ...updateTables(results), verdicts: updateVerdicts(results) };
+    const results = await deployAlternately(project);
+    return { ...updateTables(results), goals: updateGoals(results) };
   } finally {
     process.stderr.write("\n");
     await project.close();
@@ -28,7 +28,7 @@ export async function measureUpdate(): Promise<Findings> {
 }
 
 /** Opens the shop, and measures both commands alternately, A B A B, so that a slow moment of the machine affects both alike. */
-async function deployInTurn(project: RehearsedProject): Promise<UpdateResults> {
+async function deployAlternately(project: RehearsedProject): Promise<UpdateResults> {
   await deploy(project, DEPLOYS.cdktf);
   const times = { ours: [] as DeployTimes[], cdktf: [] as DeployTimes[] };
   for (let version = 1; version <= 2 * ROUNDS; version++) {

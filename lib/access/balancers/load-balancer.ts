@@ -19,7 +19,7 @@ import { validateOpenPort } from "../firewall/firewall";
 import type { MesosCluster } from "../../cluster/aws/mesos-cluster";
 import { ROUTER_PORTS, SSH_PORT } from "../../contracts/ports";
 import { invalid, shown, validateForm, validateIdentifier } from "../../private/value-checks";
-import { keepPath } from "../../private/rename-guard";
+import { preservePath } from "../../private/rename-guard";
 
 /** Properties for `LoadBalancer`. */
 export interface LoadBalancerProps {
@@ -120,7 +120,7 @@ export class LoadBalancer extends Construct {
     requireAwsProvider(this);
     followProvider(this, props.cluster, props.provider);
     const { cluster, port, accessLogBucket, internetFacing = true } = props;
-    keepPath(this, [`balancer ${cluster.clusterName} ${port}`]);
+    preservePath(this, [`balancer ${cluster.clusterName} ${port}`]);
     this.register();
     const parts = (this.parts = new BalancerParts(this, cluster, {
       name: "balancer",
@@ -149,7 +149,7 @@ export class LoadBalancer extends Construct {
     this.nameIt(balancer);
     this.dnsName = balancer.dnsName;
     this.url = `${tls ? "https" : "http"}://${props.domainName ?? this.dnsName}`;
-    cluster._launcher.output.addUrl(this, this.url, !internetFacing);
+    cluster._registry.output.addUrl(this, this.url, !internetFacing);
     if (leadsToRouters(props)) cluster._routers.addUrl(this, this.url);
   }
 
@@ -157,9 +157,9 @@ export class LoadBalancer extends Construct {
   private register(): void {
     const { props } = this;
     const { cluster, port } = props;
-    cluster._launcher.servedPorts.add(port);
+    cluster._registry.servedPorts.add(port);
     cluster._routers.balancedPorts.add(port);
-    cluster._launcher.exposure.open(this, {
+    cluster._registry.exposure.open(this, {
       port,
       cidrs: props.cidrs,
       via: "load balancer",
@@ -185,7 +185,7 @@ export class LoadBalancer extends Construct {
       lifecycle: { createBeforeDestroy: true },
     });
     // More masters must not give the other agents new numbers.
-    const masters = cluster._launcher.agents.masters?.count ?? 0;
+    const masters = cluster._registry.agents.masters?.count ?? 0;
     cluster._eachAgent(
       ({ instanceId }, number, key) =>
         new AwsTargetGroupAttachment(this, number > masters ? `Agent${number - masters}` : key, {
@@ -278,7 +278,7 @@ const CERTIFICATE_ARN = /^arn:aws[a-z-]*:acm:[a-z0-9-]+:\d{12}:certificate\/[A-Z
 function validateLoadBalancer(scope: Construct, props: LoadBalancerProps): void {
   const { cluster, domainName, hostedZoneId, certificateArn, healthCheckPath, accessLogBucket } = props;
   validateSubnets(scope, props);
-  validateOpenPort(scope, props.port, SSH_PORT, props.cluster._launcher.mastersRunTasks);
+  validateOpenPort(scope, props.port, SSH_PORT, props.cluster._registry.mastersRunTasks);
   if (cluster._routers.options !== undefined && props.port === ROUTER_HTTPS) {
     throw new ValidationError(
       scope,

@@ -17,7 +17,7 @@ import { BALANCED_DNS_PORT, DNS_PORT, ROUTER_PORTS } from "../../contracts/ports
 import type { ClusterPort } from "../routes/published-ports";
 import { shown, validateForm, validateIdentifier } from "../../private/value-checks";
 import { withMetadata } from "../../private/with-metadata";
-import { keepPath } from "../../private/rename-guard";
+import { preservePath } from "../../private/rename-guard";
 
 /** Properties for `NetworkLoadBalancer`. */
 export interface NetworkLoadBalancerProps {
@@ -98,7 +98,7 @@ export class NetworkLoadBalancer extends Construct {
     validateNames(this, props);
     requireAwsProvider(this);
     followProvider(this, props.cluster, props.provider);
-    keepPath(this, [`network-balancer ${cluster.clusterName}`]);
+    preservePath(this, [`network-balancer ${cluster.clusterName}`]);
     cluster._routers.putBehind(this, {});
     this.#parts = new BalancerParts(this, cluster, {
       name: "network-balancer",
@@ -115,7 +115,7 @@ export class NetworkLoadBalancer extends Construct {
     this.#nameIt(this.#balancer);
     this.dnsName = this.#balancer.dnsName;
     cluster._routers.addUrl(this, `http://${this.dnsName}`);
-    if (cidrs.length > 0) cluster._launcher.output.addUrl(this, `http://${this.dnsName}`);
+    if (cidrs.length > 0) cluster._registry.output.addUrl(this, `http://${this.dnsName}`);
   }
 
   #passRoutes(cidrs: string[]): void {

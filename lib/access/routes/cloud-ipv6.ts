@@ -29,7 +29,7 @@ export function openRoutersToIpv6(
   if (ipv6.length === 0) return;
   cluster.node.addValidation({
     validate: () => {
-      const why = obstacle(routers, place);
+      const why = ipv6Blocker(routers, place);
       if (why === undefined) return [];
       return [
         `${cluster.node.path}: 'router.cidrs' must have no IPv6 network ${why}, got ${JSON.stringify(ipv6)}; remove it, or serve IPv6 ` +
@@ -52,7 +52,7 @@ export function openRoutersToIpv6(
  *
  * @see https://docs.aws.amazon.com/whitepapers/latest/ipv6-on-aws/scaling-the-dual-stack-network-design-in-aws.html
  */
-function obstacle(routers: Routers, { network, hasIpv6 }: AgentPlace): string | undefined {
+function ipv6Blocker(routers: Routers, { network, hasIpv6 }: AgentPlace): string | undefined {
   if (routers.hasNetworkBalancer)
     return "behind a NetworkLoadBalancer, which hides the addresses of IPv6 visitors from limits, blocks and the log";
   if (hasIpv6 || routers.balancer !== undefined) return undefined;

@@ -12,10 +12,10 @@ import { TerraformData } from "../../private/terraform-data";
 import type { Join } from "../../cluster/common/join";
 import { BALANCED_DNS_PORT, DNS_PORT } from "../../contracts/ports";
 import type { RouterOptions } from "../../machine/setup/router-options";
-import { type NodeStep, onNode, uploadDirectory, UPLOADS } from "../../ssh/connection";
+import { type MachineProvisioner, onNode, uploadDirectory, UPLOADS } from "../../ssh/connection";
 import { isWebPort } from "../../task/properties/published-port";
 import { machineList } from "../../ssh/host-keys";
-import { localStep, stepAccess } from "../../ssh/provisioner";
+import { localProvisioner, provisionerAccess } from "../../ssh/provisioner";
 import type { MesosHost } from "../../ssh/mesos-host";
 import { type ClusterBasics, onDestroy, stored, storedAccess } from "../../ssh/on-destroy";
 import { definitionText } from "../../task/definition/task-definition";
@@ -143,7 +143,7 @@ export class Routers extends Construct {
   }
 
   /** The published ports as words like `tcp/5432`; undefined if there are none, so that a trigger with it is left out. */
-  public get publishedWords(): string {
+  public get publishedArguments(): string {
     const words = () => this.published.all.map(({ protocol, port }) => `${protocol}/${port}`).sort();
     return Lazy.stringValue({ produce: () => words().join(" ") || undefined });
   }
@@ -233,7 +233,7 @@ export class Routers extends Construct {
     if (this.options === undefined) return [];
     // A program may take a port while there are no routes.
     const serves = Lazy.stringValue({ produce: () => String(this.hasRoutes) });
-    const published = this.publishedWords;
+    const published = this.publishedArguments;
     const verb = this.hasIpv6 ? "check-ipv6" : "check";
     const check = Lazy.stringValue({
       produce: () => (this.published.all.length > 0 ? `${verb} ${published}` : verb),
@@ -269,14 +269,18 @@ export class Routers extends Construct {
     const programs = this.asset("Programs", join(bundlesFolder(), "programs"));
     const files = [{ source: programs.path, destination: UPLOAD }];
     const isOnlyIpv4Out = this.props.isOnAws && this.hasIpv6 && this.agents.has(machine);
-    const steps: NodeStep[] = [
+    const provisioners: MachineProvisioner[] = [
       uploadDirectory(this.asset("Files", SCRIPTS).path, UPLOAD, { files }),
       { type: "file", content: settings, destination: `${UPLOAD}/settings.json` },
       { type: "file", content: this.secrets(isMaster), destination: `${UPLOAD}/secrets.json` },
       { type: "remote-exec", inline: [setUp("install", ...(isOnlyIpv4Out ? ["--only-ipv4-out"] : []))] },
     ];
-    const access = stepAccess(ssh, [machine]);
-    const restore = localStep(this, "restore-certificates", { access, root: ROOT, cluster: clusterName });
+    const access = provisionerAccess(ssh, [machine]);
+    const restore = localProvisioner(this, "restore-certificates", {
+      access,
+      root: ROOT,
+      cluster: clusterName,
+    });
     const keys = isMaster
       ? secretsHash(this, "DnsKeysHash", clusterName, this.options?.dnsEnvironment ?? {})
       : undefined;
@@ -290,7 +294,7 @@ export class Routers extends Construct {
         ...(keys && { dns_keys: keys }),
       },
       dependsOn: [this.removal, ...after],
-      provisioners: [...onNode(this, ssh, machine, steps), ...(isMaster ? [restore] : [])],
+      provisioners: [...onNode(this, ssh, machine, provisioners), ...(isMaster ? [restore] : [])],
     });
     this.machines.set(id, machine);
     this.installed.push(resource);
@@ -376,7 +380,9 @@ export class Routers extends Construct {
       forget,
       hosts: "${each.value}",
       root: ROOT,
-      steps: [localStep(this, "remove-router", { access, root: stored("root"), cluster, isOnAws })],
+      destroyProvisioners: [
+        localProvisioner(this, "remove-router", { access, root: stored("root"), cluster, isOnAws }),
+      ],
       triggersReplace: { machine: '${split("/", each.value)[1]}' },
       dependsOn: [nodes.ready],
     });

@@ -2,7 +2,7 @@ import { type TerraformResourceLifecycle, type TerraformStack } from "cdktf";
 import { TerraformData } from "../../private/terraform-data";
 import { defaultSettings, type Settings } from "../settings/settings";
 import { SETTING_NAMES, type SettingName, variableName } from "../settings/schema";
-import { keepValue } from "../../private/kept-value";
+import { preserveValue } from "../../private/preserved-value";
 import { machineImageOf } from "../settings/choices";
 import { INSTEAD } from "../../contracts/condition-marks";
 
@@ -77,7 +77,7 @@ export function compareWithCluster(
           condition: `\${${cluster}.name == "" || ${masters} == var.master_count}`,
           errorMessage:
             `masterCount is ${settings.masterCount}, but the cluster has \${${masters}}. ` +
-            keepLine("masterCount", `\${${masters}}`) +
+            preserveAdvice("masterCount", `\${${masters}}`) +
             `\n\nThe only possible change is from one master to three. For that, set masterCount to 3, and run:\n  ${INSTEAD.addMasters}`,
         },
         rolesCheck(settings, cluster),
@@ -95,7 +95,7 @@ export function compareWithCluster(
 function rolesCheck({ mastersRunTasks }: Settings, cluster: string): Check {
   return {
     condition: `\${${cluster}.name == "" || try(${cluster}.masters_run_tasks, false) == ${mastersRunTasks}}`,
-    errorMessage: `mastersRunTasks is ${mastersRunTasks}, but the cluster has ${!mastersRunTasks}. ${keepLine("mastersRunTasks", `${!mastersRunTasks}`)}`,
+    errorMessage: `mastersRunTasks is ${mastersRunTasks}, but the cluster has ${!mastersRunTasks}. ${preserveAdvice("mastersRunTasks", `${!mastersRunTasks}`)}`,
   };
 }
 
@@ -111,12 +111,12 @@ function defaultCheck(settings: Settings, name: SettingName, deployed: string, u
     condition: `\${${unless} || ${deployed} == var.${variableName(name)}}`,
     errorMessage:
       `${name} is not set, and its default ${JSON.stringify(settings[name])} would replace ` +
-      `the deployed value ${text}. ${keepLine(name, text)}`,
+      `the deployed value ${text}. ${preserveAdvice(name, text)}`,
   };
 }
 
 /** Advice to keep a deployed value by setting it. */
-function keepLine(name: SettingName, value: string): string {
+function preserveAdvice(name: SettingName, value: string): string {
   return `To keep that, add this line to "context" in cdktf.json:\n\n  "${name}": ${value}`;
 }
 
@@ -124,21 +124,21 @@ function keepLine(name: SettingName, value: string): string {
  * Stops a plan with another `aws_region`, which would replace the whole cluster. The cluster refuses that too, but the
  * record of the settings comes before everything else: after a long plan, `cdktf deploy` can lose the error.
  */
-export function keepRegion(record: TerraformData): void {
+export function preserveRegion(record: TerraformData): void {
   const refusal = (live: string) =>
     `The cluster is in ${live}, but aws_region is \${var.aws_region}, and a live cluster cannot move. Set aws_region to ` +
     `${live} again. For a cluster in another region, use a Terraform workspace or a copy of the project.`;
-  keepValue(record, "awsRegion", "var.aws_region", refusal);
+  preserveValue(record, "awsRegion", "var.aws_region", refusal);
 }
 
 /**
  * Stops a plan that changes `machineSystem` from Ubuntu to Debian, or back. Their images have different users, and a deploy logs in to
  * all machines as one user. Another version of the same distribution passes.
  */
-export function keepSshUser(record: TerraformData, system: string): void {
+export function preserveSshUser(record: TerraformData, system: string): void {
   const { sshUser } = machineImageOf(system);
   const refusal = (live: string) =>
     `machineSystem is ${system}, whose SSH user is ${sshUser}, but the machines of the cluster have the user ${live}. ` +
     "A live cluster can move to another version, but not between Ubuntu and Debian. Undo the change, or create a second cluster.";
-  keepValue(record, "sshUser", `"${sshUser}"`, refusal);
+  preserveValue(record, "sshUser", `"${sshUser}"`, refusal);
 }

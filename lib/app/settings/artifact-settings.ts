@@ -2,7 +2,7 @@ import { isObject } from "../../contracts/attempt";
 import { type AptPackage, ArtifactSource, type DownloadOptions } from "../../machine/artifact-source";
 import type { NodeArtifacts } from "../../machine/setup/machine-artifacts";
 import type { NodeOptions } from "../../machine/setup/machine-options";
-import { type Keys, listOf, objectOf, optional, refusal } from "./kinds";
+import { type Keys, listOf, objectOf, optional, settingRefusal } from "./kinds";
 
 /** Sources from which machines install their components, as set in cdktf.json. */
 export type ArtifactSettings = Pick<NodeOptions, "artifacts" | "artifactMirror" | "artifactFolder">;
@@ -44,7 +44,7 @@ function readSource(json: unknown, place: string): ArtifactSource {
   const { kind, ...fields } = isObject(json) ? json : {};
   const known = KINDS.get(kind);
   if (known === undefined) {
-    throw refusal(place, `be an object whose kind is one of ${[...KINDS.keys()].join(", ")}`, json);
+    throw settingRefusal(place, `be an object whose kind is one of ${[...KINDS.keys()].join(", ")}`, json);
   }
   const { needs, mayHave, source } = known;
   const isWhole = needs.every((name) => name in fields);
@@ -53,7 +53,7 @@ function readSource(json: unknown, place: string): ArtifactSource {
       [...needs, ...mayHave].includes(name) &&
       typeof value === (name === "allowUnverified" ? "boolean" : "string"),
   );
-  if (!isWhole || !isKnown) throw refusal(place, shape(known), json);
+  if (!isWhole || !isKnown) throw settingRefusal(place, shape(known), json);
   return source(fields as unknown as Fields);
 }
 

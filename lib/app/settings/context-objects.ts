@@ -11,7 +11,7 @@ import {
   number,
   objectOf,
   optional,
-  refusal,
+  settingRefusal,
   TEXT,
   text,
   texts,
@@ -60,13 +60,13 @@ export const GROUPS: Kind<GroupSettings> = mapOf(
 function groupProps(group: GroupJson, place: string): AgentGroupProps | ScalingGroupProps {
   const { agentCpus: cpus, agentMemoryMiB: memoryMiB, maxCount, ...props } = group;
   if (group.minCount !== undefined && maxCount === undefined) {
-    throw refusal(place, "be an object with maxCount too", group);
+    throw settingRefusal(place, "be an object with maxCount too", group);
   }
   if (group.agentCount !== undefined && maxCount !== undefined) {
-    throw refusal(place, "be an object with agentCount, or with minCount and maxCount", group);
+    throw settingRefusal(place, "be an object with agentCount, or with minCount and maxCount", group);
   }
   if ((cpus === undefined) !== (memoryMiB === undefined)) {
-    throw refusal(place, "be an object with both agentCpus and agentMemoryMiB, or neither", group);
+    throw settingRefusal(place, "be an object with both agentCpus and agentMemoryMiB, or neither", group);
   }
   const agentResources = cpus === undefined || memoryMiB === undefined ? undefined : { cpus, memoryMiB };
   return maxCount === undefined ? { ...props, agentResources } : { ...props, maxCount, agentResources };
@@ -151,7 +151,7 @@ const TEXTS = texts("a list of strings", 1);
 const PROTOCOL: Kind<OutboundProtocol> = {
   read(value, place) {
     const protocol = Object.values(OutboundProtocol).find((one) => one === value);
-    if (protocol === undefined) throw refusal(place, 'be "tcp" or "udp"', value);
+    if (protocol === undefined) throw settingRefusal(place, 'be "tcp" or "udp"', value);
     return protocol;
   },
 };

@@ -1,6 +1,6 @@
 import { isObject } from "../../contracts/attempt";
 import { shellWord } from "../../contracts/shell-word";
-import { type PlainKind, refusal, TEXT } from "./kinds";
+import { type PlainKind, settingRefusal, TEXT } from "./kinds";
 
 /**
  * Writes a value of `cdktf.json` into a command as one word for a shell.
@@ -39,7 +39,7 @@ export function commaText(value: unknown): string | undefined {
 export function commaList(form: string): PlainKind<string> {
   const read = (value: unknown, place: string) => {
     if (typeof value === "string") return value;
-    const { message } = refusal(place, `be ${TEXT.rule}`, value);
+    const { message } = settingRefusal(place, `be ${TEXT.rule}`, value);
     throw new Error(`${message}; write "${place}": ${JSON.stringify(commaText(value) ?? form)}`);
   };
   return { ...TEXT, read };

@@ -1,4 +1,4 @@
-import { nameOf } from "../../ssh/mesos-host";
+import { machineName } from "../../ssh/mesos-host";
 import type { SshAccess } from "../../ssh/ssh-access";
 import type { HostSettings, JumpHost } from "./context-objects";
 import { type Context, OTHER_KEYS, readKey } from "./read-settings";
@@ -28,7 +28,7 @@ export function settingsWithHosts(settings: Settings, hosts: HostSettings | unde
     ...settings,
     onOwnHosts: true,
     tls: settings.given?.includes("tls") ? settings.tls : (defaultOf("tls", { onOwnHosts: true }) as boolean),
-    volumeHost: hosts.volumeHost ?? agents.map(nameOf)[0],
+    volumeHost: hosts.volumeHost ?? agents.map(machineName)[0],
     ...(agents.some((agent) => hosts.masters.includes(agent)) && { hasCombinedHost: true }),
     ownMasters: { masters: hosts.masters, bastion: hosts.bastion },
     masterCount: hosts.masters.length,

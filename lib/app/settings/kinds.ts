@@ -25,7 +25,7 @@ function plain<T>(
   parse: PlainKind<T>["parse"],
 ): PlainKind<T> {
   const read = (value: unknown, place: string) => {
-    if (!isRight(value)) throw refusal(place, `be ${rule}`, value);
+    if (!isRight(value)) throw settingRefusal(place, `be ${rule}`, value);
     return value as T;
   };
   return { rule, read, parse };
@@ -89,7 +89,7 @@ export function texts(rule: string, least = 0): Kind<string[]> {
 export function listOf<T>(kind: Kind<T>, rule: string): Kind<T[]> {
   return {
     read(value, place) {
-      if (!Array.isArray(value)) throw refusal(place, `be ${rule}`, value);
+      if (!Array.isArray(value)) throw settingRefusal(place, `be ${rule}`, value);
       return value.map((one: unknown, index) => kind.read(one, `${place}[${index}]`));
     },
   };
@@ -99,7 +99,7 @@ export function listOf<T>(kind: Kind<T>, rule: string): Kind<T[]> {
 export function mapOf<T>(kind: Kind<T>, rule: string): Kind<Record<string, T>> {
   return {
     read(value, place) {
-      if (!isObject(value)) throw refusal(place, `be ${rule}`, value);
+      if (!isObject(value)) throw settingRefusal(place, `be ${rule}`, value);
       const entries = Object.entries(value);
       return Object.fromEntries(entries.map(([name, one]) => [name, kind.read(one, `${place}.${name}`)]));
     },
@@ -135,7 +135,7 @@ export function objectOf<T>(name: string, keys: Keys<T>, rule?: string): Kind<T>
   const whole = rule ?? `an object with ${required.join(", ")}`;
   return {
     read(value, place) {
-      if (!isObject(value)) throw refusal(place, `be ${whole}`, value);
+      if (!isObject(value)) throw settingRefusal(place, `be ${whole}`, value);
       const entries = Object.entries(value).flatMap(([key, one]) => {
         const kind = kinds.get(key);
         if (kind === undefined) {
@@ -148,7 +148,11 @@ export function objectOf<T>(name: string, keys: Keys<T>, rule?: string): Kind<T>
       });
       const missing = required.filter((key) => !(key in value));
       if (missing.length > 0) {
-        throw refusal(place, rule === undefined ? `have ${missing.join(", ")} too` : `be ${rule}`, value);
+        throw settingRefusal(
+          place,
+          rule === undefined ? `have ${missing.join(", ")} too` : `be ${rule}`,
+          value,
+        );
       }
       return Object.fromEntries(entries) as T;
     },
@@ -156,6 +160,6 @@ export function objectOf<T>(name: string, keys: Keys<T>, rule?: string): Kind<T>
 }
 
 /** The error for a value below `context` in cdktf.json that breaks a rule, such as `be a string`. */
-export function refusal(place: string, rule: string, value: unknown): Error {
+export function settingRefusal(place: string, rule: string, value: unknown): Error {
   return new Error(`context.${place} in cdktf.json must ${rule}, got ${JSON.stringify(value)}`);
 }

@@ -1,5 +1,5 @@
 import { isObject } from "../../contracts/attempt";
-import { type Kind, mapOf, number, refusal, TEXT, texts, TRUE_OR_FALSE } from "./kinds";
+import { type Kind, mapOf, number, settingRefusal, TEXT, texts, TRUE_OR_FALSE } from "./kinds";
 
 /** Location of the states in S3, and how Terraform connects to it: the checked `context.state` of cdktf.json. */
 export interface S3State {
@@ -107,7 +107,7 @@ function options(kinds: Readonly<Record<string, Kind<unknown>>>): Kind<Record<st
   const known = new Map(Object.entries(kinds));
   return {
     read(value, place) {
-      if (!isObject(value)) throw refusal(place, "be an object", value);
+      if (!isObject(value)) throw settingRefusal(place, "be an object", value);
       for (const [name, one] of Object.entries(value)) {
         const kind = known.get(name);
         if (kind === undefined) throw unknownOption(place, name, [...known.keys()]);
@@ -151,7 +151,7 @@ export const S3_STATE: Kind<S3State> = {
 /** The folder without slashes around it. The backend refuses a key with two slashes in a row. */
 function folder(prefix: string, place: string): string {
   const inner = prefix.replace(/^\/+|\/+$/g, "");
-  if (inner.includes("//")) throw refusal(place, "have no empty folder names", prefix);
+  if (inner.includes("//")) throw settingRefusal(place, "have no empty folder names", prefix);
   return inner;
 }
 

@@ -14,7 +14,7 @@ import { refuseErroredState } from "../../private/errored-state";
 import { realPath, stackFolder } from "../../private/stack-paths";
 import { terraformLiteral } from "../../private/terraform-literal";
 import { mayFindCredentials, NO_CREDENTIALS } from "./aws-credentials";
-import { keepRecordedBackend } from "../../private/recorded-backend";
+import { reconcileRecordedBackend } from "../../private/recorded-backend";
 
 import { S3_STATE, type S3State } from "../settings/s3-state";
 import { hasTerraform, NO_TERRAFORM } from "./terraform-program";
@@ -63,14 +63,14 @@ export class StateLocation {
     if (this.s3 === undefined) {
       const path = this.localPath(folder, stack.node.id);
       new LocalBackend(stack, { path: terraformLiteral(path) });
-      keepRecordedBackend(folder, { type: "local", config: { path } }, data);
+      reconcileRecordedBackend(folder, { type: "local", config: { path } }, data);
       return;
     }
     const { options } = this.s3;
     const place = s3Object(this.s3, stack.node.id);
     const defaults = { encrypt: true, use_lockfile: true };
     override(new S3Backend(stack, literal(place)), { ...defaults, ...options });
-    keepRecordedBackend(folder, { type: "s3", config: { ...place, ...defaults, ...options } }, data);
+    reconcileRecordedBackend(folder, { type: "s3", config: { ...place, ...defaults, ...options } }, data);
     if (!mayFindCredentials(this.env, options)) Annotations.of(stack).addWarning(NO_CREDENTIALS);
   }
 

@@ -4,7 +4,7 @@ import type { CloudConfig } from "../../machine/cloud-config";
 import { Machine } from "../../machine/machine";
 import { contentEndings, userDataBase64 } from "../../machine/user-data-base64";
 import type { AgentMember } from "../../task/placement/agent-pool";
-import { keepSubnets } from "../live-cluster-rules/kept-subnets";
+import { retainSubnets } from "../live-cluster-rules/retained-subnets";
 import type { MesosHost } from "../../ssh/mesos-host";
 import { agentSubnets, ipv6Count, type NodeGroupProps } from "./node-group";
 
@@ -59,10 +59,10 @@ export class Agents extends Construct {
           ipv6Count: props.network.publicSubnetIds.includes(subnetId) ? ipv6Count(props) : undefined,
         },
       });
-      machine.keepType(index === 0 ? props.typeRefusal?.(machine.address) : undefined);
+      machine.preserveType(index === 0 ? props.typeRefusal?.(machine.address) : undefined);
       return machine;
     });
-    keepSubnets(this, props.network, this.machines);
+    retainSubnets(this, props.network, this.machines);
     const instances = this.machines.map(({ instance }) => instance);
     this.hosts = instances.map(({ id, publicIp, privateIp }) => ({
       host: publicAddresses ? publicIp : privateIp,

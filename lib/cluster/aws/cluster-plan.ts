@@ -20,7 +20,7 @@ import { Network } from "../../network/network";
 import { followProvider } from "../../private/aws-provider";
 import { validateOwnerName } from "../../private/owner-name";
 import { validateKind } from "../../private/property-kinds";
-import { defaultNetworkId } from "../live-cluster-rules/kept-default-network";
+import { defaultNetworkId } from "../live-cluster-rules/preserved-default-network";
 import { START_TIMEOUT_SEC } from "../common/join";
 
 /** The props of a cluster with defaults applied, and the values computed from them. */

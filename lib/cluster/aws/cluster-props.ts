@@ -3,7 +3,7 @@ import type { MachineSize } from "../../machine/instance-type";
 import type { MachineImage } from "../../machine/machine-image";
 import type { INetwork } from "../../network/i-network";
 import type { WeaveNetwork } from "../../network/weave-network";
-import type { LauncherOptions } from "../../deployment/launcher-props";
+import type { LauncherOptions } from "../../deployment/task-registry-props";
 import type { NodeOptions } from "../../machine/setup/machine-options";
 import type { SshAccess } from "../../ssh/ssh-access";
 import type { OutboundRule } from "../../access/firewall/outbound-rule";

@@ -11,10 +11,10 @@ import { ownDependencies } from "../../private/own-dependencies";
 import { tags } from "../../private/tags";
 import { agentSubnets, ipv6Count, type NodeGroupProps } from "./node-group";
 import { NodeInstanceProfile } from "./instance-profile";
-import { leaveMajority } from "../live-cluster-rules/keep-majority";
+import { leaveMajority } from "../live-cluster-rules/master-majority";
 import { type MasterPlace } from "../common/master-addresses";
 import type { MesosHost } from "../../ssh/mesos-host";
-import { keepMachineRoles } from "../live-cluster-rules/kept-roles";
+import { preserveMachineRoles } from "../live-cluster-rules/preserved-roles";
 
 /** Properties for `Masters`. */
 export interface MastersProps extends NodeGroupProps {
@@ -56,7 +56,7 @@ export class Masters extends Construct {
       part: "master",
       description: `Masters of the Mesos cluster ${props.owner}; may read the secrets that tasks name`,
     });
-    if (props.network instanceof Network) props.network._keepPlace();
+    if (props.network instanceof Network) props.network._preservePlace();
     this.roleArn = profile.roleArn;
     this.instanceProfile = profile.instanceProfileName;
     const subnetIds =
@@ -84,7 +84,7 @@ export class Masters extends Construct {
       tags: tags(owner, `masters-${zone + 1}`),
     });
     if (this.ipv6Count && network instanceof Network) subnet.addIpv6(network._ipv6RangeFor(cidr));
-    subnet.keepZone();
+    subnet.preserveZone();
     this.reach.push(subnet.association);
     return subnet;
   }
@@ -130,10 +130,15 @@ export class Masters extends Construct {
   private guard(machine: Machine, index: number): void {
     const { props } = this;
     if (props.typeRefusal !== undefined) {
-      machine.keepType(index === 0 ? props.typeRefusal(machine.address) : undefined);
+      machine.preserveType(index === 0 ? props.typeRefusal(machine.address) : undefined);
     }
     const masterCount = props.places.length;
-    keepMachineRoles(this.node.scope as Construct, machine, props.agentGroupId !== undefined, masterCount);
+    preserveMachineRoles(
+      this.node.scope as Construct,
+      machine,
+      props.agentGroupId !== undefined,
+      masterCount,
+    );
     if (masterCount > 1) {
       const member = { clusterName: props.owner, master: index + 1, masterCount };
       machine.instance.provisioners = [leaveMajority(this, member)];

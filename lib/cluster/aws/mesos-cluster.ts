@@ -10,7 +10,7 @@ import { hideFromGit } from "../../private/hide-from-git";
 import { givenDependencies, ownDependencies } from "../../private/own-dependencies";
 import { TerraformData } from "../../private/terraform-data";
 import { checkedProps, checkedTexts } from "../../private/checked-props";
-import { keepClusterAccount } from "../live-cluster-rules/kept-account";
+import { preserveClusterAccount } from "../live-cluster-rules/preserved-account";
 import {
   type AgentGroup,
   type AgentGroupProps,
@@ -43,13 +43,13 @@ import { ImportedCluster, type MesosClusterAttributes } from "../imported/import
 import { referToCluster } from "../imported/cluster-reference";
 import { referToProject } from "../imported/project-reference";
 import type { ClusterReferenceOptions, ProjectReferenceOptions } from "../imported/reference-options";
-import { Launcher } from "../../deployment/launcher";
-import { keepDefaultNetwork } from "../live-cluster-rules/kept-default-network";
-import { keepClusterRegion } from "../live-cluster-rules/kept-region";
+import { TaskRegistry } from "../../deployment/task-registry";
+import { preserveDefaultNetwork } from "../live-cluster-rules/preserved-default-network";
+import { preserveClusterRegion } from "../live-cluster-rules/preserved-region";
 import { MasterCount } from "../live-cluster-rules/master-count";
 import { outdatedMachines } from "../live-cluster-rules/outdated-machines";
 import { refuseSameName } from "../live-cluster-rules/same-name";
-import { keepNameAndRange } from "../live-cluster-rules/kept-name-and-range";
+import { preserveNameAndRange } from "../live-cluster-rules/preserved-name-and-range";
 import type { NodeArtifacts } from "../../machine/setup/machine-artifacts";
 import { ZOOKEEPER_PORT } from "../../contracts/ports";
 import { openRoutersToIpv6 } from "../../access/routes/cloud-ipv6";
@@ -64,7 +64,7 @@ import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
 import { validateIdentifier } from "../../private/value-checks";
 import { type OutboundRule } from "../../access/firewall/outbound-rule";
 import { childOf } from "../../private/shared-children";
-import { keepCluster } from "../../private/rename-guard";
+import { preserveCluster } from "../../private/rename-guard";
 
 /** A Mesos cluster on AWS: masters with fixed addresses, agents, and a security group for each of the two roles. */
 export class MesosCluster extends Construct implements IMesosCluster {
@@ -121,7 +121,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
   public readonly masterUrl: string;
   public readonly masters: MesosHost[];
   /** @internal */
-  public readonly _launcher: Launcher;
+  public readonly _registry: TaskRegistry;
   /** The network the machines are in. */
   public readonly network: INetwork;
   /** The agents. With `mastersRunTasks`, the list begins with the masters. */
@@ -183,8 +183,8 @@ export class MesosCluster extends Construct implements IMesosCluster {
     const place = { owner: plan.clusterName, vpcId: options.network.vpcId, sshPort: ssh.port };
     this.#firewall = new Firewall(this, "Firewall", { ...options, ...place });
     const { groupIds } = this.#firewall;
-    keepCluster(this, "cluster", props.clusterName);
-    keepNameAndRange(this, props.clusterName, plan.weave.ipRange);
+    preserveCluster(this, "cluster", props.clusterName);
+    preserveNameAndRange(this, props.clusterName, plan.weave.ipRange);
     const [types, ...checks] = createChecks(this, options, plan, this.#firewall);
     const [reachable, record] = checks;
     this._nodes = new Nodes(this, { plan, options, types, securityGroupIds: groupIds, dependsOn: checks });
@@ -210,11 +210,11 @@ export class MesosCluster extends Construct implements IMesosCluster {
     const volumes = { ...plan, first: privateKey, ready: this.ready };
     this.#volumes = new CloudVolumes(this, "Volumes", volumes, this._nodes.cloudAgents);
     this._routers = this.#createRouters(options, plan);
-    this._launcher = this.#createLauncher(options, plan, reachable);
-    new StateCopy(this, "State-Copy", this._launcher, options.forget ? [] : this.masters, { isOnAws: true });
-    keepDefaultNetwork(this, record, props.network);
-    keepClusterRegion(this, options.network);
-    keepClusterAccount(this, record);
+    this._registry = this.#createRegistry(options, plan, reachable);
+    new StateCopy(this, "State-Copy", this._registry, options.forget ? [] : this.masters, { isOnAws: true });
+    preserveDefaultNetwork(this, record, props.network);
+    preserveClusterRegion(this, options.network);
+    preserveClusterAccount(this, record);
     waitFor(privateKey, [this, options.network], this.#volumes.report);
   }
 
@@ -252,7 +252,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
     props = checkedProps(this, "AgentGroupProps", props, `${groupName}.`);
     const kind = planAgentGroup(this, groupName, props);
     const { count, resources } = kind;
-    refuseLateGroup(this, groupName, this._launcher.teardown.names);
+    refuseLateGroup(this, groupName, this._registry.teardown.names);
     const hosts = this._nodes.addAgents(groupName, kind);
     const first = this.agents.length - hosts.length;
     const added = this.#agentsFrom(first);
@@ -282,11 +282,11 @@ export class MesosCluster extends Construct implements IMesosCluster {
   public addScalingGroup(groupName: string, props: ScalingGroupProps): string {
     props = checkedProps(this, "ScalingGroupProps", props, `${groupName}.`);
     const { resources, ...kind } = planScalingGroup(this, groupName, props);
-    refuseLateGroup(this, groupName, this._launcher.teardown.names);
+    refuseLateGroup(this, groupName, this._registry.teardown.names);
     const name = this._nodes.addScalingGroup(groupName, {
       ...kind,
       // A replica of what every agent serves would be missing on one of the others.
-      offer: () => mesosResources(resources, groupName, this._launcher.portsKeptFrom(groupName)),
+      offer: () => mesosResources(resources, groupName, this._registry.portsReservedIn(groupName)),
       passwords: this.#join.handed("agent"),
       artifactLock: this.#join.artifactLock,
       reach: this.#join.masters,
@@ -305,7 +305,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
    */
   public addVolume(volumeName: string, props: VolumeProps = {}): IVolume {
     props = checkedProps(this, "VolumeProps", props, `${volumeName}.`);
-    this._launcher.files.requireGate();
+    this._registry.files.requireGate();
     return this.#volumes.add(volumeName, props);
   }
 
@@ -333,12 +333,12 @@ export class MesosCluster extends Construct implements IMesosCluster {
    */
   public allowToAgents(id: string, port: number, cidrs: string[], why: string): void {
     validateRuleId(this, id);
-    validateOpenPort(this, port, this.#firewall.sshPort, this._launcher.mastersRunTasks);
+    validateOpenPort(this, port, this.#firewall.sshPort, this._registry.mastersRunTasks);
     cidrs = checkedTexts(this, "cidrs", cidrs);
     validateCidrs(this, "cidrs", cidrs);
     validateDescription(this, "why", why);
     this.#firewall.allowFromCidrs("agents", id, port, cidrs, why);
-    this._launcher.exposure.open(this, { port, cidrs });
+    this._registry.exposure.open(this, { port, cidrs });
   }
 
   /**
@@ -353,11 +353,11 @@ export class MesosCluster extends Construct implements IMesosCluster {
    */
   public allowGroupToAgents(id: string, port: number, securityGroupId: string, why: string): void {
     validateRuleId(this, id);
-    validateOpenPort(this, port, this.#firewall.sshPort, this._launcher.mastersRunTasks);
+    validateOpenPort(this, port, this.#firewall.sshPort, this._registry.mastersRunTasks);
     validateIdentifier(this, "securityGroupId", securityGroupId);
     validateDescription(this, "why", why);
     this.#firewall.allowFromGroup("agents", id, port, securityGroupId, why);
-    this._launcher.exposure.open(this, { port, cidrs: [], via: "security group", name: id });
+    this._registry.exposure.open(this, { port, cidrs: [], via: "security group", name: id });
   }
 
   /**
@@ -421,13 +421,13 @@ export class MesosCluster extends Construct implements IMesosCluster {
     });
   }
 
-  #createLauncher(
+  #createRegistry(
     options: MesosClusterProps,
     { ssh, masterType, masterResources, agentCount, agentResources, rebootHours }: ClusterPlan,
     oldest: TerraformData,
-  ): Launcher {
+  ): TaskRegistry {
     const outbound = options.outbound === undefined ? [] : this.#outbound(options.outbound).rules;
-    return new Launcher(this, "Launcher", {
+    return new TaskRegistry(this, "Launcher", {
       clusterName: this.clusterName,
       hosts: this.masters,
       ssh,

@@ -4,9 +4,9 @@ import { TerraformLocal } from "cdktf";
 import { Construct } from "constructs";
 import type { INetwork } from "../../network/i-network";
 import { Network } from "../../network/network";
-import { addCheck } from "../../private/kept-value";
+import { addCheck } from "../../private/preserved-value";
 import { terraformLiteral } from "../../private/terraform-literal";
-import { defaultNetworkId } from "../live-cluster-rules/kept-default-network";
+import { defaultNetworkId } from "../live-cluster-rules/preserved-default-network";
 import type { MasterCount } from "../live-cluster-rules/master-count";
 
 /** Properties for `OfferedTypes`. */

@@ -100,13 +100,13 @@ export class ScalingGroup extends Construct {
       secretStringWoVersion: loginsHash
         ? Token.asNumber(Op.add(version, Fn.parseint(loginsHash, 36)))
         : version,
-      lifecycle: registryAuth === undefined ? undefined : this.roomFor(registryAuth),
+      lifecycle: registryAuth === undefined ? undefined : this.loginSizeCheck(registryAuth),
       dependsOn,
     });
   }
 
   /** Stops a plan with logins that do not fit into the secret. Only Terraform knows them. */
-  private roomFor(registryAuth: string): TerraformResourceLifecycle {
+  private loginSizeCheck(registryAuth: string): TerraformResourceLifecycle {
     const characters =
       SECRET_CHARACTERS - PASSWORD_CHARACTERS - ARTIFACT_LOCK_CHARACTERS - fetcherArchive().length;
     const bytes = 3 * Math.floor(characters / 4);

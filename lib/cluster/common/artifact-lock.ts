@@ -6,10 +6,10 @@ import { sha256 } from "../../contracts/hash";
 import { TerraformData } from "../../private/terraform-data";
 import { artifactRoutes } from "../../machine/setup/machine-artifacts";
 import type { NodeOptions } from "../../machine/setup/machine-options";
-import { type NodeStep, onNode } from "../../ssh/connection";
+import { type MachineProvisioner, onNode } from "../../ssh/connection";
 import type { MesosHost } from "../../ssh/mesos-host";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
-import { localStep, stepAccess } from "../../ssh/provisioner";
+import { localProvisioner, provisionerAccess } from "../../ssh/provisioner";
 
 /** Properties for `ArtifactLock`. */
 export interface ArtifactLockProps {
@@ -17,7 +17,7 @@ export interface ArtifactLockProps {
   /** The first master. */
   readonly master: MesosHost;
   /** Provisioners that wait for its boot. */
-  readonly boot: readonly NodeStep[];
+  readonly boot: readonly MachineProvisioner[];
   readonly options: Pick<NodeOptions, "artifacts" | "artifactFolder" | "artifactMirror">;
   /** Resources that must exist before the master can be reached. */
   readonly dependsOn: readonly ITerraformDependable[];
@@ -46,13 +46,13 @@ export class ArtifactLock extends Construct {
     );
     this.version = sha256(JSON.stringify([given, artifactMirror])).slice(0, 12);
 
-    const input = { access: stepAccess(ssh, [master]), routes, hasFolder, file: lockFile("self") };
+    const input = { access: provisionerAccess(ssh, [master]), routes, hasFolder, file: lockFile("self") };
     const maker = new TerraformData(this, "Master1", {
       triggersReplace: { sources: this.version },
       dependsOn: [...dependsOn],
       provisioners: [
         ...(boot.length > 0 ? onNode(this, ssh, master, boot) : []),
-        localStep(this, "lock-artifacts", input),
+        localProvisioner(this, "lock-artifacts", input),
       ],
     });
     this.text = this.#record(dependable(maker)).getStringAttribute("output");
@@ -70,7 +70,7 @@ export class ArtifactLock extends Construct {
       input: `\${try(file("${lockFile(maker)}"), "")}`,
       triggersReplace: { maker: `\${${maker}.id}` },
       lifecycle: { ignoreChanges: ["input"] },
-      provisioners: [localStep(this, "require-lock", { file: lockFile(maker), maker })],
+      provisioners: [localProvisioner(this, "require-lock", { file: lockFile(maker), maker })],
     });
   }
 }

@@ -17,7 +17,7 @@ import type { TerraformData } from "../../private/terraform-data";
 import { terraformLiteral } from "../../private/terraform-literal";
 import { remote, UPLOADS } from "../../ssh/connection";
 import { shown, validateKnown } from "../../private/value-checks";
-import { addCheck } from "../../private/kept-value";
+import { addCheck } from "../../private/preserved-value";
 import { withMetadata } from "../../private/with-metadata";
 
 type Provisioner = FileProvisioner | RemoteExecProvisioner;

@@ -4,7 +4,7 @@ import type { Construct } from "constructs";
 import { type ArtifactRoute, CODENAMES } from "../../contracts/artifact-route";
 import { terraformLiteral } from "../../private/terraform-literal";
 import { artifactRoutes, type NodeArtifacts } from "../../machine/setup/machine-artifacts";
-import { localStep, stepCondition } from "../../ssh/provisioner";
+import { localProvisioner, provisionerCondition } from "../../ssh/provisioner";
 
 /** The properties of a cluster that say where its programs come from. */
 export interface Sources {
@@ -47,9 +47,9 @@ export function downloadCheck(cluster: Construct, props: Sources, machines: Mach
   const routes = Object.fromEntries(
     Object.entries(wanted).filter(([, all]) => !all.some(({ kind }) => kind === "onImage")),
   );
-  return localStep(cluster, "check-downloads", {
+  return localProvisioner(cluster, "check-downloads", {
     path: terraformLiteral(cluster.node.path),
-    isNew: stepCondition(areNew),
+    isNew: provisionerCondition(areNew),
     routes: hasOwnImage || artifactFolder !== undefined ? {} : routes,
     codenames,
   });

@@ -10,13 +10,13 @@ import type { Construct } from "constructs";
 import { markNewCluster } from "../../private/new-cluster-mark";
 import type { TerraformData } from "../../private/terraform-data";
 import { hadNoKey } from "../../ssh/key-text";
-import { localStep, stepCondition } from "../../ssh/provisioner";
+import { localProvisioner, provisionerCondition } from "../../ssh/provisioner";
 import { fileText, keyIn } from "../../ssh/private-key";
 import { FETCH_ADVICE } from "../../machine/setup/changed-secret";
 import type { SecretSource } from "../../machine/setup/machine-secrets";
 import { savedKeySecret } from "./key-secret";
 import { COPY_ADVICE, givenSecret, NEW_PASSWORDS, secretFile, secretName } from "./secret-files";
-import { addCheck } from "../../private/kept-value";
+import { addCheck } from "../../private/preserved-value";
 import { ERROR_CODES } from "../../contracts/condition-marks";
 
 /**
@@ -91,8 +91,12 @@ function generation(record: TerraformData, clusterName: string, isNeeded: string
   const file = secretFile(record, clusterName, "self");
   // Terraform hides the output of the first if it depends on 'clusterSecret'.
   return [
-    localStep(record, "generate-secret", { file, isNeeded: stepCondition(isNeeded), recordId: "${self.id}" }),
-    localStep(record, "report-secret", { file }),
+    localProvisioner(record, "generate-secret", {
+      file,
+      isNeeded: provisionerCondition(isNeeded),
+      recordId: "${self.id}",
+    }),
+    localProvisioner(record, "report-secret", { file }),
   ];
 }
 

@@ -2,7 +2,7 @@ import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { dependable, Fn, type ITerraformDependable, Lazy, TerraformLocal } from "cdktf";
 import { Construct } from "constructs";
 import type { Machine } from "../../machine/machine";
-import { returnToMajority } from "../live-cluster-rules/keep-majority";
+import { returnToMajority } from "../live-cluster-rules/master-majority";
 import { runningMachines } from "../live-cluster-rules/running-machines";
 import { resolvedOnce } from "../../private/resolved-once";
 import type { TerraformData } from "../../private/terraform-data";
@@ -16,7 +16,7 @@ import { idOfRoles, type NodeRole, type NodeRoles, rolesOf } from "../../machine
 import { hadNoKey, keyText } from "../../ssh/key-text";
 import { clusterSecret, handedSecrets } from "../../machine/setup/machine-secrets";
 import type { NodeOptions } from "../../machine/setup/machine-options";
-import { type NodeStep, onNode, remote, REMOVE_OLD_SCRIPTS, UPLOADS } from "../../ssh/connection";
+import { type MachineProvisioner, onNode, remote, REMOVE_OLD_SCRIPTS, UPLOADS } from "../../ssh/connection";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
 import { archiveAsset } from "../../task/definition/files-asset";
 import { ArtifactLock } from "./artifact-lock";
@@ -60,7 +60,7 @@ export interface JoinProps {
    */
   readonly oldest?: TerraformData;
   /** Whether the masters store a secret of any origin, so that a clone may have fetched it. On AWS, they store only project files. */
-  readonly mastersKeepSecret?: boolean;
+  readonly mastersStoreSecret?: boolean;
   readonly options: Pick<
     NodeOptions,
     | "artifactFolder"
@@ -98,7 +98,7 @@ const BIN = "/opt/cdktf-mesos/bin";
 const [NODE_FILES, JOIN_ENV] = [`${UPLOADS}/node-files`, `${UPLOADS}/join.env`];
 
 /** Number of agents that a new master queries for the network it joins. One response is enough. */
-const ASKED_AGENTS = 10;
+const QUERIED_AGENTS = 10;
 
 /**
  * Uploads files and secrets to each machine once it has booted, and waits until the machine is ready. Then it waits
@@ -139,7 +139,7 @@ export class Join extends Construct {
     // The layout of the key no longer matters once the passwords have changed, so its record can be replaced then.
     const record = this.node.findChild("KeyLayout") as TerraformData;
     this.record = record;
-    const fetchedFor = props.mastersKeepSecret ? fetchedSecret(this, clusterName) : undefined;
+    const fetchedFor = props.mastersStoreSecret ? fetchedSecret(this, clusterName) : undefined;
     const fetched =
       fetchedFor &&
       new TerraformLocal(record, "Fetched", `\${sensitive(${fetchedFor(dependable(record))})}`).asString;
@@ -215,10 +215,10 @@ export class Join extends Construct {
   }
 
   /** Waits for the boot, and uploads secrets and files. A host of your own has a shared connection from its setup. */
-  private uploads(roles: readonly NodeRole[]): NodeStep[] {
+  private uploads(roles: readonly NodeRole[]): MachineProvisioner[] {
     const boot = awaitBoot(this.props.startTimeoutSec);
     // The secrets have their own provisioner, because Terraform hides the output of one that contains a secret.
-    const secrets: NodeStep = { type: "file", content: this.handed(roles), destination: JOIN_ENV };
+    const secrets: MachineProvisioner = { type: "file", content: this.handed(roles), destination: JOIN_ENV };
     const source = this.props.files?.[roles.join(" ")];
     if (source !== undefined)
       return [{ type: "shared", before: boot, files: [{ source, destination: NODE_FILES }] }, secrets];
@@ -236,7 +236,7 @@ export class Join extends Construct {
     group = "",
   ): NullResource[] {
     const { ssh, startTimeoutSec } = this.props;
-    const asked = role === "master" ? this.askedAgents() : [];
+    const queried = role === "master" ? this.queriedAgents() : [];
     const fresh = hosts.flatMap((machine, index) => (this.joined.has(machine) ? [] : { machine, index }));
     return fresh.map(({ machine, index }, number) => {
       const roles = role === "master" ? rolesOf(machine, this.props) : [role];
@@ -249,7 +249,7 @@ export class Join extends Construct {
           // A live machine joins again for new secrets, and its new files may be the first that need our Node.
           installNodeJs(this, ssh, () => [machine], this.nodeJs),
           remote(
-            [`sudo ${BIN}/receive-files "$HOME/${NODE_FILES}"`, ...asked].join(" "),
+            [`sudo ${BIN}/receive-files "$HOME/${NODE_FILES}"`, ...queried].join(" "),
             this.artifactLock.command,
             `sudo ${BIN}/join-node "$HOME/${JOIN_ENV}"`,
             `sudo ${BIN}/node-status --wait ${startTimeoutSec}`,
@@ -262,11 +262,11 @@ export class Join extends Construct {
   }
 
   /** Addresses of the agents that a new master queries for its network. Masters that run tasks are left out. */
-  private askedAgents(): string[] {
+  private queriedAgents(): string[] {
     const { masters, agents, agentAddresses } = this.props;
     return agentAddresses
       .filter((_, at) => !masters.includes(agents[at] as MesosHost))
-      .slice(0, ASKED_AGENTS);
+      .slice(0, QUERIED_AGENTS);
   }
 
   private loginTriggers(roles: readonly NodeRole[]): Record<string, string> {

@@ -7,7 +7,7 @@ import { dependable, TerraformLocal } from "cdktf";
 import { TerraformData } from "../../private/terraform-data";
 import { clusterSecret } from "../../machine/setup/machine-secrets";
 import { inLayout } from "../../ssh/key-text";
-import { localStep, stepCondition } from "../../ssh/provisioner";
+import { localProvisioner, provisionerCondition } from "../../ssh/provisioner";
 import { keyIn } from "../../ssh/private-key";
 import { COPY_ADVICE, givenSecret, NEW_PASSWORDS, secretFile } from "./secret-files";
 import { ERROR_CODES } from "../../contracts/condition-marks";
@@ -48,9 +48,9 @@ export function savedKeySecret(record: TerraformData, clusterName: string, key: 
       postcondition: [{ condition: `\${${key.isUnused} || (${hasSource})}`, errorMessage }],
     },
     provisioners: [
-      localStep(record, "save-secret", {
+      localProvisioner(record, "save-secret", {
         file: secretFile(record, clusterName, "self"),
-        isNeeded: stepCondition(`!(${key.isUnused}) && self.triggers_replace != ""`),
+        isNeeded: provisionerCondition(`!(${key.isUnused}) && self.triggers_replace != ""`),
         secret: clusterSecret({ clusterName, keyText: key.text }),
       }),
     ],

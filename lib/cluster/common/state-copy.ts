@@ -5,7 +5,7 @@ import { machineList } from "../../ssh/host-keys";
 import { writeCopySettings } from "../../ssh/provisioner-files";
 import { instanceIdOf, type MesosHost } from "../../ssh/mesos-host";
 import { machineAccess } from "../../ssh/provisioner";
-import { type Launcher, launchersIn } from "../../deployment/launcher";
+import { type TaskRegistry, registriesIn } from "../../deployment/task-registry";
 
 /** Records which states the masters store a copy of: in a comment for commands, and in a file of each stack for provisioners. */
 export class StateCopy extends TerraformElement {
@@ -13,7 +13,7 @@ export class StateCopy extends TerraformElement {
   constructor(
     private readonly cluster: Construct,
     id: string,
-    private readonly launcher: Launcher,
+    private readonly registry: TaskRegistry,
     private readonly masters: readonly MesosHost[],
     private readonly traits: { readonly hasOwnSecret?: boolean; readonly isOnAws?: true },
   ) {
@@ -34,25 +34,25 @@ export class StateCopy extends TerraformElement {
 
   /** A stack that reads the masters from a state, like that of the demo shop, has only the cluster's name in common with it. */
   private stacks(): TerraformStack[] {
-    const { launcher } = this;
+    const { registry } = this;
     // On AWS, the commands find the masters only in the local state of the cluster's own stack.
-    if (this.traits.isOnAws && localBackendOf(TerraformStack.of(launcher)) === undefined) return [];
-    const named = launchersIn(this.node.root).filter((one) => one.clusterName === launcher.clusterName);
+    if (this.traits.isOnAws && localBackendOf(TerraformStack.of(registry)) === undefined) return [];
+    const named = registriesIn(this.node.root).filter((one) => one.clusterName === registry.clusterName);
     const isUnique = named.filter(({ agents }) => agents.members !== undefined).length === 1;
-    const users = isUnique ? named : launcher.inOtherStacks;
-    return [...new Set([launcher, ...users].map((one) => TerraformStack.of(one)))];
+    const users = isUnique ? named : registry.inOtherStacks;
+    return [...new Set([registry, ...users].map((one) => TerraformStack.of(one)))];
   }
 
   private writeFile(stack: TerraformStack): void {
-    const [backend, launchers] = [localBackendOf(stack), launchersIn(stack)];
+    const [backend, registries] = [localBackendOf(stack), registriesIn(stack)];
     const masters = machineList(this.masters);
     if (backend === undefined || masters === "") return;
-    const isKnown = launchers.every((one) => one === this.launcher) && !Token.isUnresolved(masters);
+    const isKnown = registries.every((one) => one === this.registry) && !Token.isUnresolved(masters);
     const settings = {
       stack: stack.node.id,
       stateFile: backend.path ?? "terraform.tfstate",
       workspaces: backend.workspace_dir ?? WORKSPACES,
-      clusters: launchers.map(({ clusterName }) => clusterName),
+      clusters: registries.map(({ clusterName }) => clusterName),
       masters: isKnown ? this.masters.map(machineAccess) : undefined,
       isOnAws: this.traits.isOnAws,
     };

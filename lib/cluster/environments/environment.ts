@@ -7,7 +7,7 @@ import { environmentsOf, recordEnvironments, registerEnvironments } from "../../
 import { validateKinds } from "../../private/property-kinds";
 import { childOf } from "../../private/shared-children";
 import { writeAtSynth } from "../../private/synth-output";
-import { Launcher } from "../../deployment/launcher";
+import { TaskRegistry } from "../../deployment/task-registry";
 import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
 import { chosenEnvironment, validateNames } from "./choice";
 import { EnvironmentStack } from "./environment-stack";
@@ -70,7 +70,7 @@ export class Environment extends Construct {
    * @throws ValidationError if it is no cluster
    */
   public use(cluster: IMesosCluster): IMesosCluster {
-    if ((cluster as Partial<IMesosCluster> | undefined)?._launcher === undefined)
+    if ((cluster as Partial<IMesosCluster> | undefined)?._registry === undefined)
       throw new ValidationError(
         this,
         `'cluster' must be a MesosCluster or a HostCluster, got a value of type ${typeof cluster}`,
@@ -91,7 +91,7 @@ function requireFirst(environment: Construct): void {
     );
   const [task] = environment.node.root.node
     .findAll()
-    .flatMap((one) => (one instanceof Launcher ? one.teardown.names : []));
+    .flatMap((one) => (one instanceof TaskRegistry ? one.teardown.names : []));
   if (task !== undefined)
     throw new ValidationError(
       environment,

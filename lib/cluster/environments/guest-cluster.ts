@@ -3,7 +3,7 @@ import { App, TerraformStack, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { environmentAround } from "../../private/environments";
 import { terraformLiteral } from "../../private/terraform-literal";
-import { Launcher } from "../../deployment/launcher";
+import { TaskRegistry } from "../../deployment/task-registry";
 import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
 import { HostCluster } from "../hosts/host-cluster";
 import { StateCopy } from "../common/state-copy";
@@ -25,13 +25,13 @@ export function guestCluster(stack: TerraformStack, id: string, cluster: IMesosC
   });
   const guest = new ImportedCluster(stack, id, refer);
   if (cluster instanceof HostCluster)
-    new StateCopy(guest, "StateCopy", guest._launcher, guest._launcher.hosts, { hasOwnSecret: false });
+    new StateCopy(guest, "StateCopy", guest._registry, guest._registry.hosts, { hasOwnSecret: false });
   return guest;
 }
 
 /** If the program names all machines, a fresh clone needs nothing of production. */
 function fromProgram(cluster: IMesosCluster): ClusterReference | undefined {
-  const { shared, output } = Launcher.of(cluster);
+  const { shared, output } = TaskRegistry.of(cluster);
   const value: Readonly<Record<string, unknown>> = { ...output.value(), format: undefined };
   if (value.shared !== undefined && Token.isUnresolved(JSON.stringify(value))) return undefined;
   const { attributes, launcher } = referenceTo(shared, {});
@@ -41,7 +41,7 @@ function fromProgram(cluster: IMesosCluster): ClusterReference | undefined {
 
 /** It reads the output that every cluster has, so the cluster's stack needs no deploy when an environment is added. */
 function fromState(scope: Construct, cluster: IMesosCluster): ClusterReference {
-  const [home, { output }] = [TerraformStack.of(cluster), Launcher.of(cluster)];
+  const [home, { output }] = [TerraformStack.of(cluster), TaskRegistry.of(cluster)];
   const declared = resolvedIn<DeclaredOutput>(home, output.value());
   const folder = resolve(App.of(home).outdir, "stacks", home.node.id);
   const reader = () =>

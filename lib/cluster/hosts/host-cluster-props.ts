@@ -1,6 +1,6 @@
 import type { MachineSize } from "../../machine/instance-type";
 import type { WeaveNetwork } from "../../network/weave-network";
-import { type LauncherOptions } from "../../deployment/launcher-props";
+import { type LauncherOptions } from "../../deployment/task-registry-props";
 import type { NodeOptions } from "../../machine/setup/machine-options";
 import type { SshAccess } from "../../ssh/ssh-access";
 import type { ClusterHost } from "./cluster-host";

@@ -9,9 +9,9 @@ import { validateCidrs } from "../../network/cidr-checks";
 import { validateDescription, validateOpenPort, validateRuleId } from "../../access/firewall/firewall";
 import { type SavedArtifact, savedArtifacts } from "../common/artifact-upload";
 import { Join } from "../common/join";
-import { leaveMajority } from "../live-cluster-rules/keep-majority";
-import { holdAgentPlace } from "../live-cluster-rules/kept-roles";
-import { Launcher } from "../../deployment/launcher";
+import { leaveMajority } from "../live-cluster-rules/master-majority";
+import { reserveAgentAddress } from "../live-cluster-rules/preserved-roles";
+import { TaskRegistry } from "../../deployment/task-registry";
 import { zooKeeperUrl } from "../common/master-addresses";
 import { MasterCount } from "../live-cluster-rules/master-count";
 import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
@@ -21,9 +21,9 @@ import { type OpenPort, ROUTER_PORTS, ZOOKEEPER_PORT } from "../../contracts/por
 import { usableRegistryAuth } from "../common/registry-auth";
 import { Routers } from "../../access/routes/routers";
 import { otherKeyFiles } from "../../ssh/host-logins";
-import { type MesosHost, nameOf } from "../../ssh/mesos-host";
+import { type MesosHost, machineName } from "../../ssh/mesos-host";
 import { checkPrivateKey, waitFor } from "../../ssh/private-key";
-import { keepNameAndRange } from "../live-cluster-rules/kept-name-and-range";
+import { preserveNameAndRange } from "../live-cluster-rules/preserved-name-and-range";
 import { HostVolumes } from "../../task/volumes/host-volumes";
 import type { HostVolumeProps, IVolume } from "../../task/volumes/volume";
 import type { PlannedHost } from "./cluster-host";
@@ -38,7 +38,7 @@ import { MasterGuard } from "./master-guard";
 import { SharedHostFiles } from "./shared-host-files";
 import { StateCopy } from "../common/state-copy";
 import type { HostClusterProps } from "./host-cluster-props";
-import { keepCluster } from "../../private/rename-guard";
+import { preserveCluster } from "../../private/rename-guard";
 
 /**
  * A Mesos cluster on machines of your own, physical or virtual, in any network. They need Debian or Ubuntu, and SSH.
@@ -50,7 +50,7 @@ export class HostCluster extends Construct implements IMesosCluster {
   public readonly masterUrl: string;
   public readonly masters: MesosHost[];
   /** @internal */
-  public readonly _launcher: Launcher;
+  public readonly _registry: TaskRegistry;
   /** @internal */
   public readonly _givenArtifacts: NodeArtifacts;
   /** The agents. */
@@ -71,7 +71,7 @@ export class HostCluster extends Construct implements IMesosCluster {
     refuseErroredState(this);
     hideFromGit(this);
     const plan = planHosts(this, props);
-    keepCluster(this, "hosts", props.clusterName);
+    preserveCluster(this, "hosts", props.clusterName);
     this.#plan = plan;
     this.#isAlone = nodesOf(plan).length === 1;
     this.clusterName = props.clusterName;
@@ -99,15 +99,15 @@ export class HostCluster extends Construct implements IMesosCluster {
       privateKey,
       options: props,
       saved,
-      mastersKeepSecret: true,
+      mastersStoreSecret: true,
       reach,
     });
-    this.#keepJoined(join);
+    this.#preserveJoinTriggers(join);
     new HostPeers(this, "Peers", { ...plan, joined: join.masters });
     this.ready = [join.ready];
     this.#volumes = this.#createVolumes(privateKey);
     this.#routers = this.#createRouters(props, join);
-    this._launcher = this.#createLauncher(props, guard);
+    this._registry = this.#createRegistry(props, guard);
     this.#protect(props, guard, join);
     waitFor(privateKey, [this], this.#volumes.report);
   }
@@ -136,12 +136,12 @@ export class HostCluster extends Construct implements IMesosCluster {
   public allowToAgents(id: string, port: number, cidrs: string[], why: string): void {
     validateRuleId(this, id);
     for (const { port: sshPort = this.#plan.ssh.port } of this.agents)
-      validateOpenPort(this, port, sshPort, this._launcher.mastersRunTasks);
+      validateOpenPort(this, port, sshPort, this._registry.mastersRunTasks);
     cidrs = checkedTexts(this, "cidrs", cidrs);
     validateCidrs(this, "cidrs", cidrs);
     validateDescription(this, "why", why);
     this.#open.push({ id, port, cidrs, why });
-    this._launcher.exposure.open(this, { port, cidrs });
+    this._registry.exposure.open(this, { port, cidrs });
   }
 
   /**
@@ -152,7 +152,7 @@ export class HostCluster extends Construct implements IMesosCluster {
    */
   public addVolume(volumeName: string, props: HostVolumeProps = {}): IVolume {
     props = checkedProps(this, "HostVolumeProps", props, `${volumeName}.`);
-    this._launcher.files.requireGate();
+    this._registry.files.requireGate();
     return this.#volumes.add(volumeName, props);
   }
 
@@ -160,7 +160,7 @@ export class HostCluster extends Construct implements IMesosCluster {
    * A state may have an `instanceId` in another form in the trigger by which a host joins. So such a host keeps that trigger, and
    * joins again whenever it is set up again.
    */
-  #keepJoined(join: Join): void {
+  #preserveJoinTriggers(join: Join): void {
     for (const { id, name, instanceId, machine } of nodesOf(this.#plan)) {
       if (instanceId === name) continue;
       join.resourceOf(machine).lifecycle = {
@@ -174,7 +174,7 @@ export class HostCluster extends Construct implements IMesosCluster {
 
   #createVolumes(first: TerraformData): HostVolumes {
     const holders = this.agents.map((host) => ({
-      name: nameOf(host),
+      name: machineName(host),
       host,
       master: this.masters.indexOf(host) + 1 || undefined,
     }));
@@ -198,7 +198,7 @@ export class HostCluster extends Construct implements IMesosCluster {
     );
     for (const { setup } of setups) {
       setup.changeFirewallAfter(checked);
-      setup.checkFirewallFor(routers.publishedWords);
+      setup.checkFirewallFor(routers.publishedArguments);
     }
     routers.install(new Map(agents.map(({ id, machine }) => [id, machine])), checked);
     const cidrs = router?.cidrs ?? [];
@@ -206,10 +206,10 @@ export class HostCluster extends Construct implements IMesosCluster {
     return routers;
   }
 
-  #createLauncher(props: HostClusterProps, guard: MasterGuard): Launcher {
+  #createRegistry(props: HostClusterProps, guard: MasterGuard): TaskRegistry {
     const offer = { resources: props.agentResources, ports: AGENT_PORTS };
     const both = this.masters.filter((master) => this.agents.includes(master)).length;
-    return new Launcher(this, "Launcher", {
+    return new TaskRegistry(this, "Launcher", {
       clusterName: this.clusterName,
       hasOwnHosts: true,
       lacksFirewall: props.firewall === false,
@@ -253,7 +253,7 @@ export class HostCluster extends Construct implements IMesosCluster {
     const joins = nodesOf(this.#plan).map(({ machine }) => join.resourceOf(machine));
     guard.protect(join, [...joins, ...this.#routers.installed]);
     const masters = forget ? [] : guard.props.masters;
-    new StateCopy(this, "StateCopy", this._launcher, masters, { hasOwnSecret: clusterSecret !== undefined });
+    new StateCopy(this, "StateCopy", this._registry, masters, { hasOwnSecret: clusterSecret !== undefined });
   }
 
   /** Sets up every host, and returns the resources that exist once all are nodes. */
@@ -265,7 +265,7 @@ export class HostCluster extends Construct implements IMesosCluster {
   ): ITerraformDependable[] {
     const { masters, agents, ssh, weave, forget } = this.#plan;
     const { registryAuth, gone = [] } = props;
-    keepNameAndRange(this, props.clusterName, weave.ipRange);
+    preserveNameAndRange(this, props.clusterName, weave.ipRange);
     const dependsOn = [guard.passed];
     if (registryAuth !== undefined) {
       const lifecycle = usableRegistryAuth(this, registryAuth);
@@ -317,10 +317,11 @@ export class HostCluster extends Construct implements IMesosCluster {
     const member = { ...this.#plan, master: masters.indexOf(host) + 1, masterCount: masters.length };
     const before = masters.length > 1 ? [leaveMajority(this, member)] : [];
     const place = agents.indexOf(host);
-    const held = place < 0 ? [] : [holdAgentPlace(this, agentId(host.name, place), host, agentRemoval)];
+    const reserved =
+      place < 0 ? [] : [reserveAgentAddress(this, agentId(host.name, place), host, agentRemoval)];
     return removeMaster(this, `${host.id}Removal`, host, before, {
       ...props,
-      dependsOn: [...props.dependsOn, ...held],
+      dependsOn: [...props.dependsOn, ...reserved],
     });
   }
 

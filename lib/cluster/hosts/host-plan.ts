@@ -9,7 +9,7 @@ import { validateAgentResources } from "../common/agent-size";
 import { planRebootHours } from "../common/reboot-hours";
 import { nodesOf } from "../../machine/setup/machine-roles";
 import { validateLogins } from "../../ssh/host-logins";
-import { nameOf } from "../../ssh/mesos-host";
+import { machineName } from "../../ssh/mesos-host";
 import {
   type ResolvedSshAccess,
   resolveSshAccess,
@@ -85,8 +85,10 @@ export function planHosts(scope: Construct, props: HostClusterProps): HostPlan {
     planned(host, `Master${index + 1}`, addressAt(nodes, nodes.size - MASTER_PLACES + index)),
   );
   const agents = props.agents.map((host, index) => {
-    const id = agentId(nameOf(host), index);
-    return masters[masterOf[index] as number] ?? planned(host, id, addressAt(nodes, placeOf(id, nodes.size)));
+    const id = agentId(machineName(host), index);
+    return (
+      masters[masterOf[index] as number] ?? planned(host, id, addressAt(nodes, addressNumber(id, nodes.size)))
+    );
   });
   const all = nodesOf({ masters, agents });
   refuseSamePlace(scope, all);
@@ -136,7 +138,7 @@ function masterIndexOf(
 }
 
 function planned(given: ClusterHost, id: string, nodeAddress: string): PlannedHost {
-  const name = nameOf(given);
+  const name = machineName(given);
   const { instanceId = name, address = given.host, ...login } = given;
   const machine = { ...login, instanceId: instanceId === name ? name : `${name}_${instanceId}` };
   return { host: given.host, name, instanceId, address, id, nodeAddress, machine };
@@ -146,7 +148,7 @@ function planned(given: ClusterHost, id: string, nodeAddress: string): PlannedHo
  * Number of an agent's address in the range of the nodes: that of 192.168.1.12 ends in 1.12 too. It depends on nothing but its name, so
  * that the list of agents may change anywhere.
  */
-function placeOf(host: string, places: number): number {
+function addressNumber(host: string, places: number): number {
   const address = parseNetwork(`${host}/32`);
   const number = address?.first ?? parseInt(sha256(host).slice(0, 12), 16);
   // the first address names the network
@@ -205,7 +207,7 @@ function validateGone(scope: Construct, { gone = [], masters, agents }: HostClus
   for (const host of gone) {
     if (!isKnown(host)) throw new ValidationError(scope, "'gone' must hold literal addresses, got a token");
     validateAddress(scope, "gone", host);
-    if (![...masters, ...agents].some((one) => nameOf(one) === host)) continue;
+    if (![...masters, ...agents].some((one) => machineName(one) === host)) continue;
     // right before a destroy
     Annotations.of(scope).addWarning(
       `'gone' has ${JSON.stringify(host)}, but 'masters' or 'agents' has it too, so a deploy still connects to it. ` +

@@ -1,12 +1,12 @@
 import type { ITerraformDependable, LocalExecProvisioner } from "cdktf";
 import type { Construct } from "constructs";
-import { keepAttribute } from "../../private/kept-value";
+import { preserveAttribute } from "../../private/preserved-value";
 import type { TerraformData } from "../../private/terraform-data";
 import { withMetadata } from "../../private/with-metadata";
 import { machineList } from "../../ssh/host-keys";
 import { onDestroy, type OnDestroyProps, stored, storedAccess } from "../../ssh/on-destroy";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
-import { localStep } from "../../ssh/provisioner";
+import { localProvisioner } from "../../ssh/provisioner";
 import type { PlannedHost } from "./cluster-host";
 
 /** Directory of the nodes' own files. */
@@ -82,8 +82,8 @@ function cleaning(
     ...more,
     root: ROOT,
     own: { cluster },
-    steps: [
-      localStep(scope, "clean-host", {
+    destroyProvisioners: [
+      localProvisioner(scope, "clean-host", {
         access: storedAccess(scope, { ...props.ssh, gone }),
         root: stored("root"),
         clusters: clusterName && `${clusterName} \${try(self.output.cluster, "UNKNOWN")}`,
@@ -91,6 +91,6 @@ function cleaning(
     ],
   });
   if (!props.forget) withMetadata(removal, () => ({ removes: { kind: "host", gone } }));
-  keepAttribute(removal, "input.cluster", JSON.stringify(clusterName));
+  preserveAttribute(removal, "input.cluster", JSON.stringify(clusterName));
   return removal;
 }

@@ -3,9 +3,16 @@ import { dependable, Fn, type ITerraformDependable, TerraformLocal } from "cdktf
 import { Construct } from "constructs";
 import { scriptDirectory } from "../../machine/script-directory";
 import { type SavedArtifact, uploadArtifacts } from "../common/artifact-upload";
-import { keepRoles } from "../live-cluster-rules/kept-roles";
+import { preserveRoles } from "../live-cluster-rules/preserved-roles";
 import type { NodeRole } from "../../machine/setup/machine-roles";
-import { emptyFolder, type NodeStep, onNode, remote, uploadDirectory, UPLOADS } from "../../ssh/connection";
+import {
+  emptyFolder,
+  type MachineProvisioner,
+  onNode,
+  remote,
+  uploadDirectory,
+  UPLOADS,
+} from "../../ssh/connection";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
 import type { PlannedHost } from "./cluster-host";
 import { ROOT } from "./host-removal";
@@ -69,7 +76,7 @@ export class HostSetup extends Construct {
       provisioners: onNode(this, ssh, host.machine, this.adoption()),
     });
     const role = props.roles?.includes("master") ? "agent" : "master";
-    if (props.roles) keepRoles(scope, node, { name: host.name, role, has: props.roles.includes(role) });
+    if (props.roles) preserveRoles(scope, node, { name: host.name, role, has: props.roles.includes(role) });
     this.adopted = node;
     const found = host.machine.name === undefined ? [node] : [node, this.followMoves(scope, node)];
     this.firewall = this.createFirewall(found);
@@ -86,7 +93,7 @@ export class HostSetup extends Construct {
     this.firewall.triggers = { ...this.firewall.triggersInput, published };
   }
 
-  private adoption(): NodeStep[] {
+  private adoption(): MachineProvisioner[] {
     const { files, settings, saved = [], routerPorts = "" } = this.props;
     const env = `"$HOME/${UPLOAD}.env"`;
     return [
@@ -155,7 +162,7 @@ function check(traffic: string): string[] {
 }
 
 /** Each provisioner has its own connection: the second one proves that the new rules do not block SSH. */
-function load(rules: string, traffic: string): NodeStep[] {
+function load(rules: string, traffic: string): MachineProvisioner[] {
   const file = `${UPLOADS}/firewall.nft`;
   return [
     {

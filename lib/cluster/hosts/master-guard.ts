@@ -6,7 +6,7 @@ import { TerraformData } from "../../private/terraform-data";
 import { withMetadata } from "../../private/with-metadata";
 import type { MesosHost } from "../../ssh/mesos-host";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
-import { localStep, stepAccess, stepCondition } from "../../ssh/provisioner";
+import { localProvisioner, provisionerAccess, provisionerCondition } from "../../ssh/provisioner";
 import { markNewCluster } from "../../private/new-cluster-mark";
 import { downloadCheck, type Sources } from "../common/download-check";
 import { passwordHashFile } from "../common/generated-secret";
@@ -40,7 +40,10 @@ export class MasterGuard {
       dependsOn: [props.oldest],
       provisioners: [
         downloadCheck(cluster, props.sources, { areNew: this.isNew }),
-        localStep(cluster, "claim-masters", { ...this.onMasters, isNew: stepCondition(this.isNew) }),
+        localProvisioner(cluster, "claim-masters", {
+          ...this.onMasters,
+          isNew: provisionerCondition(this.isNew),
+        }),
       ],
     });
     // Commands know by the end of this id that it may be replaced on any computer.
@@ -53,14 +56,14 @@ export class MasterGuard {
     const hashFile = join.keyChecksum === undefined ? this.compareInPlans(join.record, hash) : undefined;
     if (join.keyChecksum !== undefined) this.passed.addOverride("triggers_replace", join.keyChecksum);
     const input = { ...this.onMasters, passwords: { hash, hashFile } };
-    const compare = localStep(this.cluster, "compare-passwords", input);
+    const compare = localProvisioner(this.cluster, "compare-passwords", input);
     this.passed.provisioners = [compare];
     // after the provisioner that waits for the host
     for (const { provisioners } of senders) provisioners?.splice(1, 0, compare);
     const secret = `\${substr(${dependable(join.record)}.id, 0, 8)} ${Fn.base64encode(join.secret)}`;
     const copy = new TerraformData(this.cluster, "SecretCopy", {
       triggersReplace: { joins: join.masters.map(({ id }) => id) },
-      provisioners: [localStep(this.cluster, "keep-secret", { ...input, secret })],
+      provisioners: [localProvisioner(this.cluster, "keep-secret", { ...input, secret })],
     });
     withMetadata(copy, () => ({ keepsSecretOf: this.props.clusterName }));
   }
@@ -87,6 +90,6 @@ export class MasterGuard {
 
   private get onMasters(): { access: DeclaredAccess; cluster: string } {
     const { clusterName, ssh, masters } = this.props;
-    return { access: stepAccess(ssh, masters), cluster: clusterName };
+    return { access: provisionerAccess(ssh, masters), cluster: clusterName };
   }
 }

@@ -2,7 +2,7 @@ import { TerraformStack } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { ownProps, checkedProps } from "../../private/checked-props";
-import { Launcher } from "../../deployment/launcher";
+import { TaskRegistry } from "../../deployment/task-registry";
 import type { SharedCluster } from "../../deployment/shared-cluster";
 import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
 import type { ClusterReference } from "./imported-cluster";
@@ -20,7 +20,7 @@ export function referToCluster(
   options: ClusterReferenceOptions,
 ): ClusterReference {
   options = checkedProps(scope, "ClusterReferenceOptions", options);
-  if ((cluster as Partial<IMesosCluster> | undefined)?._launcher === undefined) {
+  if ((cluster as Partial<IMesosCluster> | undefined)?._registry === undefined) {
     throw new ValidationError(
       scope,
       `'cluster' must be a MesosCluster or a HostCluster, got a value of type ${typeof cluster}; for a folder, use MesosCluster.fromProject`,
@@ -32,7 +32,7 @@ export function referToCluster(
     throw invalid(scope, "cluster", "be in another stack", cluster.node.path, fix);
   }
   own.addDependency(home);
-  return { ...referenceTo(Launcher.of(cluster).shared, options), original: cluster };
+  return { ...referenceTo(TaskRegistry.of(cluster).shared, options), original: cluster };
 }
 
 /** Combines a cluster's own values with the options of a stack that uses it. */

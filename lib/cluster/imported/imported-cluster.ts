@@ -10,8 +10,8 @@ import type { TerraformData } from "../../private/terraform-data";
 import type { MachineSize } from "../../machine/instance-type";
 import { checkedProps } from "../../private/checked-props";
 import { validateAgentResources, validateInstanceType } from "../common/agent-size";
-import { Launcher } from "../../deployment/launcher";
-import { type LauncherOptions, type LauncherProps } from "../../deployment/launcher-props";
+import { TaskRegistry } from "../../deployment/task-registry";
+import { type LauncherOptions, type TaskRegistryProps } from "../../deployment/task-registry-props";
 import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
 import { childOf } from "../../private/shared-children";
 import { Outbound } from "../../access/firewall/outbound";
@@ -20,7 +20,7 @@ import { HostVolumes } from "../../task/volumes/host-volumes";
 import type { VolumeAgents } from "../../task/volumes/volume-agent";
 import type { Volumes, VolumesProps } from "../../task/volumes/volumes";
 import { otherKeyFiles, validateLogins } from "../../ssh/host-logins";
-import { machineOutput, type MesosHost, nameOf } from "../../ssh/mesos-host";
+import { machineOutput, type MesosHost, machineName } from "../../ssh/mesos-host";
 import { checkPrivateKey, waitFor } from "../../ssh/private-key";
 import { Protection } from "../../task/properties/protection-options";
 import { resolveSshAccess, type SshAccess, validateHost } from "../../ssh/ssh-access";
@@ -31,7 +31,7 @@ import {
   validateIdentifier,
   validateWholeNumber,
 } from "../../private/value-checks";
-import { keepPathOfNamed } from "../../private/rename-guard";
+import { preservePathOfNamed } from "../../private/rename-guard";
 
 /** Attributes of an existing Mesos cluster, for `MesosCluster.fromAttributes`. */
 export interface MesosClusterAttributes extends LauncherOptions {
@@ -110,7 +110,7 @@ export interface ClusterReference {
   readonly attributes: MesosClusterAttributes;
   /** Details that attributes cannot express, such as groups of agents. */
   readonly launcher?: Pick<
-    LauncherProps,
+    TaskRegistryProps,
     | "agents"
     | "volumeAgents"
     | "agentGroupId"
@@ -133,7 +133,7 @@ export class ImportedCluster extends Construct implements IMesosCluster {
   public readonly masters: MesosHost[];
   public readonly agentCount?: number;
   /** @internal */
-  public readonly _launcher: Launcher;
+  public readonly _registry: TaskRegistry;
 
   constructor(
     scope: Construct,
@@ -150,7 +150,7 @@ export class ImportedCluster extends Construct implements IMesosCluster {
     validateAttributes(this, attributes);
     const { agentCount, agentResources, masterType, masterRoleArn, agentRoleArns = [] } = attributes;
     this.clusterName = attributes.clusterName;
-    keepPathOfNamed(this, "imported", this.clusterName);
+    preservePathOfNamed(this, "imported", this.clusterName);
     this.masterUrl = attributes.masterUrl;
     this.masters = attributes.masters;
     const hosts = withOwnIds(attributes.masters);
@@ -158,7 +158,7 @@ export class ImportedCluster extends Construct implements IMesosCluster {
     validateLogins(this, { masters: hosts }, ssh);
     const privateKey = checkPrivateKey(this, ssh.privateKeyFile, otherKeyFiles(ssh), attributes.dependsOn);
     const volumes = createVolumes(this, { ...attributes, ssh }, privateKey, launcher?.volumeAgents);
-    this._launcher = new Launcher(this, "Launcher", {
+    this._registry = new TaskRegistry(this, "Launcher", {
       clusterName: this.clusterName,
       hosts,
       ssh,
@@ -175,8 +175,8 @@ export class ImportedCluster extends Construct implements IMesosCluster {
       outbound: outboundOf(this, launcher?.agentGroupId),
       borrowed: launcher?.borrowed ?? (volumes && { agents: agentsOutput(volumes) }),
     });
-    this.agentCount = this._launcher.agentCount;
-    this._launcher.files.upload();
+    this.agentCount = this._registry.agentCount;
+    this._registry.files.upload();
     waitFor(privateKey, [this], check, volumes?.report);
     if (check !== undefined) waitFor(check, [this]);
   }
@@ -194,7 +194,7 @@ export class ImportedCluster extends Construct implements IMesosCluster {
   }
 }
 
-function outboundOf(cluster: IMesosCluster, agentGroupId?: string): LauncherProps["outbound"] {
+function outboundOf(cluster: IMesosCluster, agentGroupId?: string): TaskRegistryProps["outbound"] {
   if (agentGroupId === undefined) return undefined;
   const props = { owner: cluster.clusterName, agentGroupId, rules: [] };
   return () => childOf(cluster, "Outbound", (id) => new Outbound(cluster, id, props));
@@ -208,7 +208,7 @@ function createVolumes(
 ): Volumes | undefined {
   if (agents === undefined) return undefined;
   const hosts = agents.all.map(({ host }) => host);
-  const owner = () => cluster._launcher.owner;
+  const owner = () => cluster._registry.owner;
   const props = {
     clusterName,
     ssh: { ...ssh, hosts },
@@ -240,7 +240,7 @@ function withOwnIds(masters: readonly MesosHost[]): MesosHost[] {
     const { instanceId } = master;
     const isShared = masters.some((other) => other !== master && other.instanceId === instanceId);
     return instanceId !== undefined && isShared
-      ? { ...master, instanceId: `${nameOf(master)}_${instanceId}` }
+      ? { ...master, instanceId: `${machineName(master)}_${instanceId}` }
       : master;
   });
 }

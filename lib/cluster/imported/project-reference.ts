@@ -34,7 +34,12 @@ export function referToProject(
     copyOf(scope, project) ?? project,
     options.cluster,
   );
-  const { reader, ...home } = placeOf(scope, project, stack, workspaceOf(scope, stack, options.workspace));
+  const { reader, ...home } = stateLocation(
+    scope,
+    project,
+    stack,
+    workspaceOf(scope, stack, options.workspace),
+  );
   const state = new ProjectState(scope, "State", () => reader, outputName);
   const place = relative(originalProject(scope) ?? resolve(), project);
   const title = terraformLiteral(`The cluster ${output.name} of the stack ${stack.name} in ${place}`);
@@ -77,7 +82,7 @@ function projectFolder(scope: Construct, folder: string): string {
 }
 
 /** The place of the cluster's state. A rehearsal never reads the real one: it deploys a copy of the stack. */
-function placeOf(scope: Construct, project: string, stack: SynthesizedStack, workspace: string) {
+function stateLocation(scope: Construct, project: string, stack: SynthesizedStack, workspace: string) {
   if (originalProject(scope) === undefined) {
     const path = terraformLiteral(relative(resolve(), project));
     return { project: path, stack: stack.name, workspace, reader: stateReader(scope, stack, workspace) };

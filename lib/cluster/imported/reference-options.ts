@@ -1,6 +1,6 @@
 import type { TerraformProvider } from "cdktf";
 import type { SshAccess } from "../../ssh/ssh-access";
-import type { LauncherOptions } from "../../deployment/launcher-props";
+import type { LauncherOptions } from "../../deployment/task-registry-props";
 
 /**
  * Options for `MesosCluster.fromCluster`.

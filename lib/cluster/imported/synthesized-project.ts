@@ -60,7 +60,7 @@ export function declaredCluster(scope: Construct, project: string, wanted?: stri
   if (all.length === 0) {
     const fix =
       "name the one with the MesosCluster or HostCluster; if this is it, run npx cdktf-mesos synth there";
-    throw refusal(scope, "a project that creates a cluster", project, fix);
+    throw folderRefusal(scope, "a project that creates a cluster", project, fix);
   }
   const [found, other] = all.filter(({ output }) => [undefined, output.name, output.path].includes(wanted));
   if (found === undefined || other !== undefined) {
@@ -73,7 +73,7 @@ export function declaredCluster(scope: Construct, project: string, wanted?: stri
   }
   if ("shared" in found.output) return found;
   const fix = "upgrade and deploy that project, or use MesosCluster.fromAttributes";
-  throw refusal(scope, "a project that shares its cluster in its output", project, fix);
+  throw folderRefusal(scope, "a project that shares its cluster in its output", project, fix);
 }
 
 function clustersIn(stack: SynthesizedStack): DeclaredCluster[] {
@@ -86,7 +86,12 @@ function clustersIn(stack: SynthesizedStack): DeclaredCluster[] {
 function readStacks(scope: Construct, project: string): SynthesizedStack[] {
   const settings = join(project, "cdktf.json");
   if (!existsSync(settings))
-    throw refusal(scope, "a folder with a cdktf.json", project, "a relative path begins at this project");
+    throw folderRefusal(
+      scope,
+      "a folder with a cdktf.json",
+      project,
+      "a relative path begins at this project",
+    );
   try {
     const outdir = resolve(project, readJson<{ output?: string }>(settings).output ?? "cdktf.out");
     const listed = Object.values(readJson<Manifest>(join(outdir, "manifest.json")).stacks);
@@ -98,7 +103,7 @@ function readStacks(scope: Construct, project: string): SynthesizedStack[] {
     }
     return [...stacks.values()];
   } catch {
-    throw refusal(scope, "a project that is synthesized", project, "run npx cdktf-mesos synth there");
+    throw folderRefusal(scope, "a project that is synthesized", project, "run npx cdktf-mesos synth there");
   }
 }
 
@@ -106,6 +111,6 @@ function readJson<T>(file: string): T {
   return JSON.parse(readFileSync(file, "utf8")) as T;
 }
 
-function refusal(scope: Construct, rule: string, project: string, fix: string): ValidationError {
+function folderRefusal(scope: Construct, rule: string, project: string, fix: string): ValidationError {
   return invalid(scope, "folder", `be ${rule}`, project, fix);
 }

@@ -3,7 +3,7 @@ import { dependable, type Precondition } from "cdktf";
 import { Construct } from "constructs";
 import { CLUSTER_TAG } from "../../contracts/aws-tags";
 import { GROWING_CLUSTER } from "../../contracts/terraform-names";
-import { keepAttribute } from "../../private/kept-value";
+import { preserveAttribute } from "../../private/preserved-value";
 import { TerraformData } from "../../private/terraform-data";
 import { plural } from "../../contracts/plural";
 import { stackVariable, OPTIONAL_TEXT } from "../../private/shared-children";
@@ -57,7 +57,9 @@ export class MasterCount extends Construct {
     const allowed = isGrowing
       ? `(${isGrowing} && self.input.master_count == 1 ? 1 : 3)`
       : String(masterCount);
-    keepAttribute(this.record, "input.master_count", allowed, (deployed) => this.refusal(props, deployed));
+    preserveAttribute(this.record, "input.master_count", allowed, (deployed) =>
+      this.refusal(props, deployed),
+    );
   }
 
   private checksInAws(

@@ -3,7 +3,7 @@ import type { Construct } from "constructs";
 import { CLUSTER_TAG } from "../../contracts/aws-tags";
 import { MASTER_VARIABLE } from "../../contracts/state-copy-format";
 import type { TerraformData } from "../../private/terraform-data";
-import { addCheck, ignoreChanges } from "../../private/kept-value";
+import { addCheck, ignoreChanges } from "../../private/preserved-value";
 
 /** Terraform expression for the network interfaces of the first masters of all clusters with a name that run in the region. */
 export function namesakes(scope: Construct, id: string, clusterName: string): string {

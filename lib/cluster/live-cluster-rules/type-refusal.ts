@@ -21,13 +21,13 @@ const DEPLOYED = "${self.instance_type}";
 export function agentTypeRefusal({ path, type, address, group }: TypedGroup): string {
   const [where, agents] =
     group === undefined ? [path, "All agents"] : [`${path}: group "${group}"`, "All agents of the group"];
-  const keepIt =
+  const howToPreserve =
     group === undefined
-      ? keep("agentType")
+      ? preserveAdvice("agentType")
       : `To keep the type, set 'agentType' of the group to "${DEPLOYED}".`;
   return (
     `${difference(where, "agentType", type)} ${agents} would stop at once, and keep offering tasks the CPUs and memory of ` +
-    `their old type. ${keepIt} ${oneByOne("agents", address)}`
+    `their old type. ${howToPreserve} ${oneByOne("agents", address)}`
   );
 }
 
@@ -46,16 +46,16 @@ export function refusalOfMasters(
   if (masters > 1)
     return (address) =>
       `${difference(path, "masterType", type)} All masters would stop at once, and every service with them. ` +
-      `${keep("masterType")} ${oneByOne("masters", address)}`;
+      `${preserveAdvice("masterType")} ${oneByOne("masters", address)}`;
   if (runTasks)
     return () =>
       `${path}: 'masterType' is "${type}", but the live master has the type "${DEPLOYED}", and would keep offering tasks the CPUs and ` +
-      `memory of that type. ${keep("masterType")} To change it, replace the master. It keeps its volumes and its address, and all ` +
+      `memory of that type. ${preserveAdvice("masterType")} To change it, replace the master. It keeps its volumes and its address, and all ` +
       "services are down meanwhile:\n  npx cdktf-mesos renew --accept";
   if (!isDefault) return undefined;
   return () =>
     `${path}: 'masterType' is not set, and its default "${type}" would replace the "${DEPLOYED}" of the live master. ` +
-    `${keep("masterType")} To change it, set the type you want; the master then restarts, and every service with it.`;
+    `${preserveAdvice("masterType")} To change it, set the type you want; the master then restarts, and every service with it.`;
 }
 
 function oneByOne(machines: string, address: string): string {
@@ -69,6 +69,6 @@ function difference(path: string, property: string, type: string): string {
   return `${path}: '${property}' is "${type}", but the live machines have the type "${DEPLOYED}".`;
 }
 
-function keep(property: string): string {
+function preserveAdvice(property: string): string {
   return `To keep the type, set it: "${property}": "${DEPLOYED}" (in the demo shop: in "context" of cdktf.json).`;
 }

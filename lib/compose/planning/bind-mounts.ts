@@ -42,7 +42,7 @@ export interface PlannedUpload extends Pick<VolumeUploadProps, "secrets"> {
 }
 
 /** The decision about a mount, with the message for the user. */
-export interface Verdict {
+export interface MountDecision {
   readonly kind: ComposeMount;
   readonly level: Level;
   /** Empty if there is nothing to report. */
@@ -77,6 +77,6 @@ export function hasFiles(folder: string): boolean {
 }
 
 /** A decision that refuses a mount. */
-export function refusal(text: string, topic: Topic = "mount"): Verdict {
+export function mountRefusal(text: string, topic: Topic = "mount"): MountDecision {
   return { kind: ComposeMount.NONE, level: "refused", text, topic };
 }

@@ -35,7 +35,8 @@ export function withJobs(options: Options, added: readonly string[]): Options {
 export function isLeftOut({ path: [top, name, ...rest] }: Finding, options: Options): boolean {
   const given = top === "services" ? own(options, String(name)) : undefined;
   return (
-    given?.skip === true || leftOut(given).some((steps) => steps.every((step, index) => rest[index] === step))
+    given?.skip === true ||
+    leftOut(given).some((segments) => segments.every((segment, index) => rest[index] === segment))
   );
 }
 
@@ -52,18 +53,18 @@ function without(tree: Tree, [key = "", ...rest]: readonly string[]): Tree {
 
 /** Reports each key that has no effect or is refused, unless it is switched off or empty. */
 export function reportFates(tree: Tree, findings: Findings, shape: Shape = FILE, path: Path = []): void {
-  for (const [step, part] of partsOf(tree)) {
-    const key = own(shape.keys, String(step));
-    if (`${step} ${typeof part.value === "string" ? part.value : ""}`.includes("TfToken["))
+  for (const [segment, part] of partsOf(tree)) {
+    const key = own(shape.keys, String(segment));
+    if (`${segment} ${typeof part.value === "string" ? part.value : ""}`.includes("TfToken["))
       findings.add(
         "refused",
         part.at,
-        [...path, step],
+        [...path, segment],
         'cdktf would take "TfToken[" for one of its own values; remove it',
       );
     if (key?.level === undefined) {
-      reportFates(part, findings, key?.shape ?? shape.each ?? anything, [...path, step]);
+      reportFates(part, findings, key?.shape ?? shape.each ?? anything, [...path, segment]);
     } else if (typeof part.value === "object" ? partsOf(part).length > 0 : part.value)
-      findings.add(key.level, part.at, [...path, step], key.text);
+      findings.add(key.level, part.at, [...path, segment], key.text);
   }
 }

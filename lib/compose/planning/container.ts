@@ -50,11 +50,13 @@ export function withContainer(service: ComposeService, project: string, given: P
   if (platform && !/^(?:linux\/)?(?:amd64|x86_64)(?:\/v\d)?$|^linux$/.test(platform))
     service.refuse(["platform"], "agents are linux/amd64; remove it");
   // Under Docker, ports below 1024 need no capability.
-  const kept = DEFAULT_CAPABILITIES.filter((name) => name === "NET_BIND_SERVICE" || keeps(service, name));
-  const capabilities = kept.length < DEFAULT_CAPABILITIES.length ? kept : undefined;
+  const retained = DEFAULT_CAPABILITIES.filter(
+    (name) => name === "NET_BIND_SERVICE" || retainsCapability(service, name),
+  );
+  const capabilities = retained.length < DEFAULT_CAPABILITIES.length ? retained : undefined;
   const seccomp = security_opt.some((option) => NO_FILTER.test(option)) ? false : undefined;
   const properties = defined({ ...given, readOnlyRoot: read_only || undefined, capabilities, seccomp });
-  const added = ADDED.filter((name) => keeps(service, name));
+  const added = ADDED.filter((name) => retainsCapability(service, name));
   const container = {
     init: initOf(service),
     ...limitsOf(service),
@@ -68,7 +70,7 @@ export function withContainer(service: ComposeService, project: string, given: P
   };
 }
 
-function keeps({ keys: { cap_add = [], cap_drop = [] } }: ComposeService, name: string): boolean {
+function retainsCapability({ keys: { cap_add = [], cap_drop = [] } }: ComposeService, name: string): boolean {
   const dropped = cap_drop.map(capabilityName);
   return cap_add.map(capabilityName).includes(name) || !(dropped.includes(name) || dropped.includes("ALL"));
 }

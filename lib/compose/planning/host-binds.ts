@@ -1,7 +1,7 @@
 /** Tells the paths of a host that a folder of the volume can replace from those whose content only that host has. */
 import { homedir } from "node:os";
 import { dirname } from "node:path";
-import { type Bind, isMeantAsFile, refusal, type Verdict } from "./bind-mounts";
+import { type Bind, isMeantAsFile, mountRefusal, type MountDecision } from "./bind-mounts";
 import { ComposeMount } from "./compose-service-options";
 import { isWithin, statsOf } from "../../private/file-kind";
 
@@ -30,13 +30,13 @@ const FIXES: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** The decision about a path of the host's system, and none about other paths. */
-export function judgeSystem(bind: Bind): Verdict | undefined {
+export function evaluateSystemPath(bind: Bind): MountDecision | undefined {
   const [, name] = OF_APPLICATIONS.exec(bind.source) ?? [];
   const isOfSystem = name === undefined ? SYSTEM.test(bind.source) : OF_SYSTEM.test(name);
   const [, fix = "use a named volume, or a path beside the Compose file"] =
     FIXES.find(([paths]) => paths.test(bind.source)) ?? [];
   const text = `belongs to the host, of which a task gets nothing; ${fix}`;
-  return judgeSpecial(bind) ?? (isOfSystem ? refusal(text) : undefined);
+  return evaluateSpecialPath(bind) ?? (isOfSystem ? mountRefusal(text) : undefined);
 }
 
 /**
@@ -54,7 +54,7 @@ export function needsContent(bind: Bind, written: readonly string[]): boolean {
 }
 
 /** The decision about the host's clock or Docker's socket, and none about other paths. */
-function judgeSpecial({ source, target }: Bind): Verdict | undefined {
+function evaluateSpecialPath({ source, target }: Bind): MountDecision | undefined {
   if (CLOCK.test(source))
     return {
       kind: ComposeMount.NONE,
@@ -62,7 +62,7 @@ function judgeSpecial({ source, target }: Bind): Verdict | undefined {
       text: "is left out; for a time zone, set the variable TZ",
     };
   if (/(?:docker|podman|containerd)\.sock$/.test(source) || /docker\.sock$/.test(target))
-    return refusal(
+    return mountRefusal(
       `is Docker's socket, and no Docker runs here; skip this service, or if it works without, give it mounts: { ${JSON.stringify(target)}: ComposeMount.NONE }. ` +
         "For a proxy other than the images of Traefik and nginx-proxy, use the property routes",
     );

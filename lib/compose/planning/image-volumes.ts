@@ -7,9 +7,9 @@ import type { DatabaseImage } from "../../contracts/database-images";
 import { isKeepable } from "../../contracts/image-settings";
 import {
   becauseOf,
-  type Obstacle,
-  placeObstacle,
-  replicaObstacle,
+  type Blocker,
+  placementBlocker,
+  replicaBlocker,
   storeFolder,
 } from "../../workloads/image-volumes/store";
 import { withUndeclaredData } from "../../workloads/image-volumes/undeclared-data";
@@ -71,15 +71,15 @@ export function withImageVolumes<Planned extends MountedService>(
   const hasData = () => services.some((one) => needsVolume(one, useOf(one, uses)));
   const source = given !== "imported" ? given : hasData() ? "cluster" : "none";
   const entries = services.flatMap(({ service }) => service.keys.volumes_from ?? []);
-  const lenders = new Set(entries.map((entry) => entry.split(":")[0]));
-  const done = new Map<Planned, { result: Planned; lent: PlannedMount[] }>();
-  const plan = (planned: Planned): { result: Planned; lent: PlannedMount[] } => {
+  const sharing = new Set(entries.map((entry) => entry.split(":")[0]));
+  const done = new Map<Planned, { result: Planned; shared: PlannedMount[] }>();
+  const plan = (planned: Planned): { result: Planned; shared: PlannedMount[] } => {
     const known = done.get(planned);
     if (known !== undefined) return known;
     // A circle is refused with the order of the services.
-    done.set(planned, { result: planned, lent: [] });
+    done.set(planned, { result: planned, shared: [] });
     const offered = borrowedMounts(planned.service, (name) =>
-      services.filter((one) => one.service.name === name).flatMap((one) => plan(one).lent),
+      services.filter((one) => one.service.name === name).flatMap((one) => plan(one).shared),
     );
     const taken = takenPaths(planned);
     const borrowed = [...new Map(offered.map((one) => [one.path, one])).values()].filter(
@@ -87,7 +87,7 @@ export function withImageVolumes<Planned extends MountedService>(
     );
     const mounted = { ...planned, mounts: [...planned.mounts, ...borrowed] };
     const use = useOf(mounted, uses);
-    const imageVolumes = planOwn(mounted, use, source, lenders.has(planned.service.name));
+    const imageVolumes = planOwn(mounted, use, source, sharing.has(planned.service.name));
     const { volumes, unread } = use.configuration;
     const image = {
       ...databaseImageOf(use),
@@ -97,7 +97,7 @@ export function withImageVolumes<Planned extends MountedService>(
     const disposable = imageVolumes ? undefined : disposablePaths(mounted, use);
     done.set(planned, {
       result: { ...mounted, imageVolumes, disposable, image },
-      lent: [...borrowed, ...knownMounts(imageVolumes)],
+      shared: [...borrowed, ...knownMounts(imageVolumes)],
     });
     return plan(planned);
   };
@@ -120,7 +120,7 @@ function planOwn(
   planned: MountedService,
   use: ImageUse,
   source: Source,
-  lends: boolean,
+  isShared: boolean,
 ): PlannedImageVolumes | undefined {
   const { service } = planned;
   const { keepImageVolumes: wish } = service.options;
@@ -128,15 +128,15 @@ function planOwn(
   const open = volumes.filter((path) => !taken.has(path) && isKeepable(path));
   if (!(wish ?? (open.length > 0 || unread !== undefined))) return undefined;
   const outside = open.filter((path) => !isInVolume(planned, path));
-  const obstacle = obstacleOf(planned, source);
-  if (obstacle !== undefined) {
-    reportLoss(planned, use, obstacle);
+  const blocker = blockerOf(planned, source);
+  if (blocker !== undefined) {
+    reportLoss(planned, use, blocker);
     return undefined;
   }
   // The services of `volumes_from` share the mount around such a path, so its data stays there.
-  const shares = lends || Boolean(service.keys.volumes_from?.length);
+  const shares = isShared || Boolean(service.keys.volumes_from?.length);
   const paths = shares ? outside : open;
-  if (unread !== undefined && lends)
+  if (unread !== undefined && isShared)
     service.warn([], `${notRead(unread)}, so volumes_from does not share it; list its path in volumes`);
   else if (unread !== undefined && !wish)
     service.warn(
@@ -180,9 +180,9 @@ function needsVolume(planned: MountedService, use: ImageUse): boolean {
   );
 }
 
-function reportLoss(planned: MountedService, use: ImageUse, obstacle: Obstacle): void {
+function reportLoss(planned: MountedService, use: ImageUse, blocker: Blocker): void {
   const { service, isJob } = planned;
-  const reason = becauseOf(obstacle);
+  const reason = becauseOf(blocker);
   if (service.options.keepImageVolumes)
     return service.refuse([], `keepImageVolumes cannot be true, ${reason}`);
   const { unread } = use.configuration;
@@ -194,7 +194,7 @@ function reportLoss(planned: MountedService, use: ImageUse, obstacle: Obstacle):
       `${subject} would lose its data ${isJob ? "after each run" : "at each restart"}, ${reason}`,
     );
   else if (open.length > 0)
-    service.report("decided", [], `Redis counts as a cache that starts empty, because ${obstacle.cause}`);
+    service.report("decided", [], `Redis counts as a cache that starts empty, because ${blocker.cause}`);
   else if (unread !== undefined)
     service.warn(
       [],
@@ -202,10 +202,10 @@ function reportLoss(planned: MountedService, use: ImageUse, obstacle: Obstacle):
     );
 }
 
-function obstacleOf(
+function blockerOf(
   { service: { options }, properties, mounts }: MountedService,
   source: Source,
-): Obstacle | undefined {
+): Blocker | undefined {
   const advice = "give the application a volume";
   if (source === "none") return { cause: "its cluster is in another stack", fix: advice };
   const task = {
@@ -215,9 +215,9 @@ function obstacleOf(
     replicas: options.autoscaling?.maxReplicas ?? options.replicas ?? properties.replicas ?? 1,
   };
   // The task itself refuses a place that does not fit.
-  if (options.keepImageVolumes || mounts.some(isOfVolume)) return replicaObstacle(task);
+  if (options.keepImageVolumes || mounts.some(isOfVolume)) return replicaBlocker(task);
   return (
-    replicaObstacle(task) ?? placeObstacle(task, source === "cluster" ? undefined : source._place, advice)
+    replicaBlocker(task) ?? placementBlocker(task, source === "cluster" ? undefined : source._place, advice)
   );
 }
 

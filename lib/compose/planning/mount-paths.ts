@@ -8,7 +8,7 @@ const FIXES: Readonly<Record<string, string>> = {
 };
 
 /** Why nothing can be mounted at a path, and what to write instead; undefined if something can. */
-export function mountObstacle(path: string): string | undefined {
+export function mountBlocker(path: string): string | undefined {
   if (!path.startsWith("/")) return "its path in the container must be absolute; write one like /data";
   if (path === "/")
     return "a mount at / would hide the whole image; mount the files or folders within it one by one";

@@ -8,11 +8,11 @@ import { ComposeMount } from "./compose-service-options";
 import { type Level, pathFrom, type Topic } from "../reading/findings";
 import type { Mount, Project } from "../reading/model";
 import { parseBytes } from "../reading/shapes";
-import { type ServiceBind, type Verdict } from "./bind-mounts";
-import { judgeBinds, type Surroundings } from "./bind-verdicts";
+import { type ServiceBind, type MountDecision } from "./bind-mounts";
+import { evaluateBinds, type Surroundings } from "./bind-decisions";
 import { BuiltFiles } from "./built-files";
-import { choiceLine } from "./kept-binds";
-import { mountObstacle } from "./mount-paths";
+import { choiceLine } from "./volume-binds";
+import { mountBlocker } from "./mount-paths";
 import { mebibytes } from "./resources";
 import { ServedSecrets } from "./served-secrets";
 import type { ComposeService, Properties } from "./service";
@@ -21,7 +21,7 @@ import { own } from "../reading/tree";
 import { isWithin, statsOf } from "../../private/file-kind";
 
 /** A mount that is carried out. */
-export interface PlannedMount extends Pick<Verdict, "traits" | "upload" | "unconfirmedMiB"> {
+export interface PlannedMount extends Pick<MountDecision, "traits" | "upload" | "unconfirmedMiB"> {
   readonly kind: ComposeMount;
   /** In the container. */
   readonly path: string;
@@ -39,7 +39,7 @@ export interface PlannedMount extends Pick<Verdict, "traits" | "upload" | "uncon
 /** The mounts of an application's services. What one service keeps in the volume, all others find there too. */
 export class ServiceMounts {
   private readonly binds = new Map<Mount, ServiceBind>();
-  private readonly verdicts: Map<ServiceBind, Verdict>;
+  private readonly decisions: Map<ServiceBind, MountDecision>;
   private readonly served: ServedSecrets;
   private readonly planned = new Map<ComposeService, PlannedMount[]>();
 
@@ -78,7 +78,7 @@ export class ServiceMounts {
     }
     const binds = [...this.binds.values()];
     this.served = new ServedSecrets(around.sources, services, binds, project, around.builderOf);
-    this.verdicts = judgeBinds(binds, project, around, this.served);
+    this.decisions = evaluateBinds(binds, project, around, this.served);
   }
 
   /** Its own mounts, and those of `volumes_from`. */
@@ -108,7 +108,7 @@ export class ServiceMounts {
 
   /** The secrets that a shared folder lacks because another service serves it. An application still finds its `.env`. */
   private ownCopies(service: ComposeService): PlannedMount[] {
-    return [...this.verdicts]
+    return [...this.decisions]
       .flatMap(([bind, { upload }]) =>
         bind.service === service && upload ? this.served.copiesFor(bind) : [],
       )
@@ -117,12 +117,12 @@ export class ServiceMounts {
 
   /** In the volume, `..` does not contain `./data`. So a service that mounts the former also gets the latter, at its place. */
   private bridges(service: ComposeService): PlannedMount[] {
-    const kept = [...this.verdicts].filter(([, { kind }]) => kind === ComposeMount.VOLUME);
+    const inVolume = [...this.decisions].filter(([, { kind }]) => kind === ComposeMount.VOLUME);
     const targets = (service.keys.volumes ?? []).map(({ target }) => target);
-    return kept
+    return inVolume
       .filter(([outer]) => outer.service === service && outer.isOwn)
       .flatMap(([outer]) =>
-        kept.flatMap(([inner, { kind, upload }]): PlannedMount[] => {
+        inVolume.flatMap(([inner, { kind, upload }]): PlannedMount[] => {
           if (!inner.isOwn || !isWithin(inner.source, outer.source)) return [];
           const below = relative(outer.source, inner.source);
           const path = posix.join(outer.target, below);
@@ -139,18 +139,18 @@ export class ServiceMounts {
     const report: Report = (level, text, topic) => service.report(level, ["volumes", index], text, topic);
     if (choiceOf(service, path) === ComposeMount.NONE) return undefined;
     const bind = this.binds.get(mount);
-    const verdict = bind && this.verdicts.get(bind);
+    const decision = bind && this.decisions.get(bind);
     // A bind of the host has its own advice.
-    const obstacle = verdict?.kind === ComposeMount.NONE ? undefined : mountObstacle(path);
-    if (obstacle !== undefined) report("refused", obstacle, "mount");
-    if (obstacle !== undefined || type === "tmpfs") return undefined;
+    const blocker = decision?.kind === ComposeMount.NONE ? undefined : mountBlocker(path);
+    if (blocker !== undefined) report("refused", blocker, "mount");
+    if (blocker !== undefined || type === "tmpfs") return undefined;
     if (type === "volume") return this.volume(service, mount, report);
-    if (bind === undefined || verdict === undefined) {
+    if (bind === undefined || decision === undefined) {
       report("refused", "must be a volume, a tmpfs, or a bind with a source; use one of them");
       return undefined;
     }
-    const { kind, text, traits, upload, unconfirmedMiB } = verdict;
-    if (text !== "") report(verdict.level, `${bind.name} ${text}`, verdict.topic);
+    const { kind, text, traits, upload, unconfirmedMiB } = decision;
+    if (text !== "") report(decision.level, `${bind.name} ${text}`, decision.topic);
     if (kind === ComposeMount.NONE) return undefined;
     const served = upload || kind === ComposeMount.FILES ? this.served.problemOf(bind) : undefined;
     if (served) report(served.isRefused ? "refused" : "warning", `${bind.name} ${served.text}`);
@@ -267,9 +267,9 @@ function choiceOf({ options }: ComposeService, path: string): ComposeMount | und
 }
 
 function anonymous(service: ComposeService, path: string, follows: boolean, report: Report): string {
-  const kept = `${path} is kept under the name of the service`;
-  if (follows) report("decided", `${kept}; a new image replaces the files that the task has not changed`);
-  else report("warning", `${kept}; name the volume, or a renamed service needs 'dataFolders'`);
+  const inVolume = `${path} is kept under the name of the service`;
+  if (follows) report("decided", `${inVolume}; a new image replaces the files that the task has not changed`);
+  else report("warning", `${inVolume}; name the volume, or a renamed service needs 'dataFolders'`);
   return posix.join("services", service.name, path);
 }
 
@@ -286,8 +286,8 @@ function tmpfsOf(service: ComposeService): TmpfsWithFlags[] {
   const short = tmpfs.map((entry, index): TmpfsWithFlags => {
     const [written = "", text = ""] = entry.split(":");
     const path = written.replace(/(?<=.)\/$/, "");
-    const obstacle = mountObstacle(path);
-    if (obstacle !== undefined) service.refuse(["tmpfs", index], obstacle);
+    const blocker = mountBlocker(path);
+    if (blocker !== undefined) service.refuse(["tmpfs", index], blocker);
     const { size, mode, ...others } = Object.fromEntries(
       text.split(",").map((option) => `${option}=`.split("=")),
     );
@@ -322,7 +322,7 @@ function tmpfsOf(service: ComposeService): TmpfsWithFlags[] {
       mode: options?.mode?.toString(8),
       ...(read_only && { [TMPFS_FLAGS]: ["ro" as const] }),
     })),
-  ].filter(({ path }) => mountObstacle(path) === undefined);
+  ].filter(({ path }) => mountBlocker(path) === undefined);
 }
 
 /** The mounts that a service gets by `volumes_from`, given those of each other service. */

@@ -93,9 +93,9 @@ function timingOf(
     ),
     restartWhenUnhealthy: options.restartWhenUnhealthy ?? false,
   };
-  const patience = time("start_period") + time("retries") * time("interval");
+  const retryBudgetSec = time("start_period") + time("retries") * time("interval");
   const startTimeoutSec = Math.min(
-    DEFAULT_START_TIMEOUT_SEC + loadSec + (patience > 300 ? patience : 0),
+    DEFAULT_START_TIMEOUT_SEC + loadSec + (retryBudgetSec > 300 ? retryBudgetSec : 0),
     86400,
   );
   return { timing, startTimeoutSec };
@@ -105,7 +105,7 @@ function timingOf(
 const SEC_PER_MIB = 10;
 const COMPRESSION = 8;
 /** Seconds are rounded to this, so that a small change of a dump changes no health check. */
-const STEP_SEC = 600;
+const INCREMENT_SEC = 600;
 const LONGEST_SEC = 43_200;
 
 /**
@@ -122,5 +122,5 @@ export function loadSecOf(mounts: readonly PlannedMount[]): number {
       (sum, { path, size }) => sum + size * (/\.(?:gz|xz|zst|bz2|dump)$/.test(path) ? COMPRESSION : 1),
       0,
     );
-  return Math.min(Math.round(((bytes / 2 ** 20) * SEC_PER_MIB) / STEP_SEC) * STEP_SEC, LONGEST_SEC);
+  return Math.min(Math.round(((bytes / 2 ** 20) * SEC_PER_MIB) / INCREMENT_SEC) * INCREMENT_SEC, LONGEST_SEC);
 }

@@ -2,7 +2,7 @@
 import type { ContainerSpec } from "../../contracts/container-spec";
 import { Protection } from "../../task/properties/protection-options";
 import type { Project } from "../reading/model";
-import { KEPT_OUTPUT } from "../reading/service-keys";
+import { STORED_OUTPUT } from "../reading/service-keys";
 import { own } from "../reading/tree";
 import { networksOf } from "./network";
 import type { ComposeService } from "./service";
@@ -34,7 +34,7 @@ export function limitsOf({ keys }: ComposeService): ContainerSpec {
 export function outputOf(service: ComposeService): ContainerSpec {
   const { logging } = service.keys;
   if (logging?.driver === "none") return { dropsOutput: true };
-  if (linesOf(logging).length > 0) service.report("no effect", ["logging"], KEPT_OUTPUT);
+  if (linesOf(logging).length > 0) service.report("no effect", ["logging"], STORED_OUTPUT);
   return {};
 }
 

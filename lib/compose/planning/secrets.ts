@@ -1,5 +1,5 @@
 /** Tells secrets from plain values. */
-import { WORD_PREFIX, wordReference } from "../../contracts/definition-format";
+import { ARGUMENT_PREFIX, argumentReference } from "../../contracts/definition-format";
 import { allIn, entriesOf, find, OWN_VARIABLES, type Path, type Tree } from "../reading/tree";
 import { MOST_VARIABLES, reportSize, type ServiceVariable, variablesOf } from "./environment";
 import { hasPassword, isPassword } from "../../private/passwords";
@@ -31,7 +31,7 @@ export class ServiceSecrets {
   /** The values of its secret variables, including those that stand for words. */
   public readonly values = new Map<string, string>();
   /** The secret words as a report shows them, by their names. */
-  public readonly wordTitles = new Map<string, string>();
+  public readonly argumentTitles = new Map<string, string>();
   /** The secret texts that are written in the Compose file itself. */
   public readonly literals = new Set<string>();
   /** By template, which all words of a command share. */
@@ -77,10 +77,10 @@ export class ServiceSecrets {
       const [word, before] = [tree.value as string, String(words[index - 1]?.value ?? "")];
       const isSecret = this.isSecret(tree, `${client} ${/^-[\w-]+$/.test(before) ? before : ""}`);
       if (word === "" || !isSecret) return word;
-      const name = `${WORD_PREFIX}${String(path[0]).toUpperCase()}_${index + 1}`;
+      const name = `${ARGUMENT_PREFIX}${String(path[0]).toUpperCase()}_${index + 1}`;
       this.values.set(name, word);
-      this.wordTitles.set(name, `a part of ${path[0]}`);
-      return wordReference(name);
+      this.argumentTitles.set(name, `a part of ${path[0]}`);
+      return argumentReference(name);
     });
   }
 

@@ -75,11 +75,11 @@ export class ComposeService {
   }
 
   /** Runs an action for one of its keys. If that finds something unreadable, the key is refused. */
-  public attempt<Result>(path: Path, step: () => Result): Result | undefined {
+  public attempt<Result>(path: Path, action: () => Result): Result | undefined {
     return this.findings.attempt(
       find(this.tree, ...path) ?? this.tree.at,
       ["services", this.name, ...path],
-      step,
+      action,
     );
   }
 }

@@ -71,8 +71,8 @@ function warnOfCertificates(
   if (!mayAdmitAll(cidrs)) service.report("warning", ["ports"], advice, "challenge");
   if (proxy?.program !== "caddy" || isGuess) return;
   const folder = `${service.keys.environment?.XDG_DATA_HOME ?? "/data"}/caddy/`;
-  const kept = [...mounts, ...knownMounts(imageVolumes), ...(service.options.volumes ?? [])];
-  if (!kept.some(({ path }) => folder.startsWith(`${path}/`)))
+  const mounted = [...mounts, ...knownMounts(imageVolumes), ...(service.options.volumes ?? [])];
+  if (!mounted.some(({ path }) => folder.startsWith(`${path}/`)))
     service.warn(
       ["volumes"],
       "without a volume, Caddy orders its certificates again after each restart, and Let's Encrypt issues only 5 a week; mount one at /data",
@@ -100,7 +100,7 @@ export function refuseHostNetwork(services: readonly ComposeService[], project: 
     const networks = [
       ...new Set(peers.map(networksOf).map((all) => (all.includes("default") ? "default" : all[0]))),
     ];
-    const steps = [
+    const fixes = [
       "remove it",
       proxySettingsOf(service, project)
         ? 'add ports: ["80:80", "443:443"]'
@@ -111,7 +111,7 @@ export function refuseHostNetwork(services: readonly ComposeService[], project: 
       replacements.slice(0, MOST_NAMED).join(", ") + (replacements.length > MOST_NAMED ? " and so on" : "");
     const rename =
       named && `. In its command, variables and settings, replace ${named} (the same for 127.0.0.1)`;
-    service.refuse(["network_mode"], `a task has a network of its own; ${steps.join(", and ")}${rename}`);
+    service.refuse(["network_mode"], `a task has a network of its own; ${fixes.join(", and ")}${rename}`);
   }
 }
 

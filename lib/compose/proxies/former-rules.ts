@@ -27,17 +27,17 @@ export function formerNginxRules(around: Surroundings): ServiceRule[] {
     const origin = (virtualHostOf(service) as Setting).name;
     return mayGuard ? [{ service, origin, requests: requestsFor(EVERYTHING), guards: UNREAD }] : [];
   };
-  const asking = around.services.filter((one) => around.takesRoutes(one) && virtualHostOf(one));
+  const requesting = around.services.filter((one) => around.takesRoutes(one) && virtualHostOf(one));
   // Each is read alone, so that one service's refusal hides no other's guards.
-  return asking.flatMap((service) => {
+  return requesting.flatMap((service) => {
     const alone: Surroundings = {
       ...around,
       takesRoutes: (one) => one === service,
-      attempt: (_, step) => step(),
+      attempt: (_, action) => action(),
     };
     const rules = orRefusal(() =>
-      readNginxProxy(alone).rules.flatMap(({ match, origin, answer }) => {
-        const route = answer(match);
+      readNginxProxy(alone).rules.flatMap(({ match, origin, routeFor }) => {
+        const route = routeFor(match);
         if (route?.port === undefined) return [];
         const requests = requestsFor(match, route.taskPath);
         return { service, origin: origin.name, requests, taskPort: route.port, guards: guardsOf(route) };

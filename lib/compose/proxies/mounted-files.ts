@@ -162,9 +162,9 @@ export class MountedFiles {
     });
   }
 
-  private attempt<Result>(origin: Setting, step: () => Result): Result {
+  private attempt<Result>(origin: Setting, action: () => Result): Result {
     try {
-      return step();
+      return action();
     } catch (error) {
       if (!(error instanceof Unreadable || error instanceof Fatal || "errno" in (error as object)))
         throw error;

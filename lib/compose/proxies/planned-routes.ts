@@ -5,12 +5,12 @@ import { hasPublicName, PathMatch, titleOf } from "../../task/properties/task-ro
 import type { ComposeService } from "../planning/service";
 import type { Lookup } from "../reading/variables";
 import { type Choice, choicesOf } from "./precedence";
-import type { Answer, ProxyRule, Surroundings } from "./proxy-rule";
+import type { ProxyRoute, ProxyRule, Surroundings } from "./proxy-rule";
 import { isWritten, orRoutes, type Setting } from "./settings";
 
 /** A route from a proxy's settings. */
 export interface PlannedRoute {
-  readonly route: Answer;
+  readonly route: ProxyRoute;
   /** None if the routers answer themselves. */
   readonly service?: ComposeService;
   /** For people, with the names of variables in place of their values. */
@@ -25,9 +25,9 @@ export const CLOSED = [NOBODY];
 
 type Reporter = Pick<Surroundings, "report" | "attempt">;
 
-interface Answered {
+interface RuleRoute {
   readonly rule: ProxyRule;
-  readonly route: Answer;
+  readonly route: ProxyRoute;
 }
 
 /** The routes that do what the rules do. Rules that get no request are reported. */
@@ -46,9 +46,9 @@ export function plannedRoutes(
       origin,
       "gives no route, because rules with HTTPS or a higher priority take all its requests",
     );
-  const answered = answers(choices, reporter);
-  const secured = new Set(answered.filter(({ rule }) => rule.hasTls).map(({ route }) => route.host));
-  return answered.map(({ rule, route }) => {
+  const routed = ruleRoutes(choices, reporter);
+  const secured = new Set(routed.filter(({ rule }) => rule.hasTls).map(({ route }) => route.host));
+  return routed.map(({ rule, route }) => {
     const { service, origin } = rule;
     const needsCertificate = secured.has(route.host) && hasPublicName(route);
     reportHost(route.host ?? "", needsCertificate, rule, reporter);
@@ -87,20 +87,20 @@ function reportHost(
     );
 }
 
-function answers(choices: readonly Choice[], { attempt }: Reporter): Answered[] {
-  const found = new Map<Choice | undefined, Answered>();
+function ruleRoutes(choices: readonly Choice[], { attempt }: Reporter): RuleRoute[] {
+  const found = new Map<Choice | undefined, RuleRoute>();
   const titles = new Set<string>();
   for (const choice of choices) {
     const { host, path, isExact } = choice.requests;
     const wider = found.get(choice.wider);
     attempt(choice.rule?.service, () => {
-      const answer = choice.rule?.answer(choice.requests);
-      const rule = answer === undefined ? wider?.rule : choice.rule;
+      const proxied = choice.rule?.routeFor(choice.requests);
+      const rule = proxied === undefined ? wider?.rule : choice.rule;
       if (rule === undefined) return;
       const route = {
         host,
         ...((isExact || path !== "/") && { path, pathMatch: isExact ? PathMatch.EXACT : PathMatch.PREFIX }),
-        ...(answer ?? { port: wider?.route.port, redirectTo: wider?.route.redirectTo, cidrs: CLOSED }),
+        ...(proxied ?? { port: wider?.route.port, redirectTo: wider?.route.redirectTo, cidrs: CLOSED }),
       };
       if (titles.has(titleOf(route)))
         throw orRoutes(
@@ -114,7 +114,7 @@ function answers(choices: readonly Choice[], { attempt }: Reporter): Answered[] 
   return [...found.values()];
 }
 
-function effectOf(route: Answer, target: string | undefined): string {
+function effectOf(route: ProxyRoute, target: string | undefined): string {
   if (route.cidrs === CLOSED) return "closed";
   const parts = [
     target === undefined ? `port ${route.port}` : `redirects to ${target}`,

@@ -117,9 +117,9 @@ export class Proxies {
     this.findings.add(level, tree.at, [...owner, name], text, topic);
   };
 
-  public readonly attempt: Surroundings["attempt"] = (service, step) => {
+  public readonly attempt: Surroundings["attempt"] = (service, action) => {
     try {
-      return step();
+      return action();
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
       this.isRefused = true;
@@ -138,7 +138,7 @@ export class Proxies {
   }
 
   private readAll(kind: Proxy["kind"], open: readonly ComposeService[], imagePorts: ImagePorts): ReadProxy[] {
-    const asking = new Map(
+    const requesting = new Map(
       open.flatMap((service) => {
         const origin =
           kind === "nginx" ? virtualHostOf(service) : traefikRuleOf(this.labels.get(service) as Settings);
@@ -153,9 +153,9 @@ export class Proxies {
     };
     const own = this.proxies.filter((one) => one.kind === kind);
     // The user has written all routes, so the proxy's settings no longer matter.
-    if (asking.size === 0 && this.all.some(({ options }) => options.routes !== undefined)) return [];
+    if (requesting.size === 0 && this.all.some(({ options }) => options.routes !== undefined)) return [];
     if (own.length > 0) return own.flatMap((proxy) => read(open, proxy));
-    const served = [...asking].filter(([service, origin]) => this.hasOutsideProxy(kind, service, origin));
+    const served = [...requesting].filter(([service, origin]) => this.hasOutsideProxy(kind, service, origin));
     return served.length === 0 ? [] : read(served.map(([service]) => service));
   }
 
@@ -172,7 +172,7 @@ export class Proxies {
       FORMER_READERS[kind]({
         ...this.surroundings(routed, imagePorts, proxy),
         report: () => undefined,
-        attempt: (_, step) => unlessRefused(step),
+        attempt: (_, action) => unlessRefused(action),
       }),
     );
   }
@@ -200,7 +200,7 @@ export class Proxies {
       origin,
       `gives no route, because the service shares no network with ${proxy.service.name}; add one`,
     );
-    return { ...rule, answer: () => undefined };
+    return { ...rule, routeFor: () => undefined };
   }
 
   private surroundings(

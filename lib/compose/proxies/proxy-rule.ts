@@ -7,7 +7,7 @@ import type { MountedFiles } from "./mounted-files";
 import type { Setting, Settings } from "./settings";
 
 /** The properties of a route, with its secrets as they are. */
-export interface Answer extends TaskRoute {
+export interface ProxyRoute extends TaskRoute {
   /** Names of the headers whose values must stay out of the state. */
   readonly secretHeaders?: readonly string[];
   /** The setting from which `redirectTo` comes. */
@@ -33,7 +33,7 @@ export interface ProxyRule {
    *
    * @throws Refusal
    */
-  answer(requests: Match): Answer | undefined;
+  routeFor(requests: Match): ProxyRoute | undefined;
 }
 
 /** The application around a proxy. */
@@ -57,7 +57,7 @@ export interface Surroundings {
     topic?: Topic,
   ): void;
   /** Runs an action, and reports its `Refusal`. */
-  attempt<Result>(service: ComposeService | undefined, step: () => Result): Result | undefined;
+  attempt<Result>(service: ComposeService | undefined, action: () => Result): Result | undefined;
 }
 
 /** All that is read of one proxy. */

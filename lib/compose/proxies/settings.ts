@@ -26,9 +26,9 @@ export class Refusal extends Error {
 }
 
 /** The result of an action, or its refusal. */
-export function orRefusal<Result>(step: () => Result): Result | Refusal {
+export function orRefusal<Result>(action: () => Result): Result | Refusal {
   try {
-    return step();
+    return action();
   } catch (error) {
     if (error instanceof Refusal) return error;
     throw error;
@@ -36,8 +36,8 @@ export function orRefusal<Result>(step: () => Result): Result | Refusal {
 }
 
 /** The result of an action; undefined if it is refused. */
-export function unlessRefused<Result>(step: () => Result): Result | undefined {
-  const result = orRefusal(step);
+export function unlessRefused<Result>(action: () => Result): Result | undefined {
+  const result = orRefusal(action);
   return result instanceof Refusal ? undefined : result;
 }
 

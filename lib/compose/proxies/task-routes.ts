@@ -11,19 +11,19 @@ import { commonNetworks } from "../../contracts/networks";
 /**
  * The property `routes` for planned routes, with Terraform values in place of their secrets.
  *
- * @param keep puts a value into a file that only Terraform reads
+ * @param store puts a value into a file that only Terraform reads
  */
 export function taskRoutes(
   planned: readonly PlannedRoute[],
-  keep: (name: string, value: Buffer) => TaskSecret,
+  store: (name: string, value: Buffer) => TaskSecret,
 ): TaskRoute[] | undefined {
   if (planned.length === 0) return undefined;
   // Routes share equal secrets, so that one more host changes no secret, and restarts no task.
-  const kept = new Map<string, string>();
+  const stored = new Map<string, string>();
   const secret = (value: string) => {
-    if (!kept.has(value))
-      kept.set(value, Fn.file(keep(`route ${kept.size}`, Buffer.from(value))._file as string));
-    return kept.get(value) as string;
+    if (!stored.has(value))
+      stored.set(value, Fn.file(store(`route ${stored.size}`, Buffer.from(value))._file as string));
+    return stored.get(value) as string;
   };
   return planned.map(({ route: { secretHeaders = [], ...route } }) => {
     const headers = (all?: Record<string, string>) =>

@@ -4,7 +4,7 @@ import { MOST_SERVICES, NO_FILE } from "./budget";
 import { readEnvFile } from "./env-file";
 import { FILE } from "./file-keys";
 import { Fatal, Findings, Unreadable } from "./findings";
-import { withKeptFolders } from "./kept-folders";
+import { withStoredFolders } from "./stored-folders";
 import {
   allIn,
   entriesOf,
@@ -156,7 +156,7 @@ function longForm(document: Tree, reading: FileReading): Tree {
   const storedName = typeof name === "string" && !name.includes("$") ? name : reading.storedName;
   if (storedName === undefined || storedName === reading.lookup(NAME_VARIABLE)) return read(reading);
   const stored = withName(reading, storedName);
-  return withKeptFolders(read(reading), read({ ...stored, findings: new Findings() }), reading.findings);
+  return withStoredFolders(read(reading), read({ ...stored, findings: new Findings() }), reading.findings);
 }
 
 /** Gives each secret or config from a variable the member `value`, while the `.env` of an included file is still known. */

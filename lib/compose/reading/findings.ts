@@ -69,12 +69,12 @@ export class Findings {
 
   public add(level: Level, at: Place, path: Path, text: string, topic?: Topic): void {
     // Below the key of a service, a name may come from a list with variables.
-    const steps = path.map((step, index) =>
-      index > 2 && typeof step === "string" ? this.hidden.hide(step, path.slice(0, 3)) : step,
+    const segments = path.map((segment, index) =>
+      index > 2 && typeof segment === "string" ? this.hidden.hide(segment, path.slice(0, 3)) : segment,
     );
     // Without a line, the file may not exist, and its name may be any value.
     const place = at.line > 0 ? at : { ...at, file: this.hidden.hide(at.file) };
-    this.all.push({ level, at: place, path: steps, text: this.hidden.hide(text, path), topic });
+    this.all.push({ level, at: place, path: segments, text: this.hidden.hide(text, path), topic });
   }
 
   public noteDifference(id: DifferenceId, path: Path): void {
@@ -86,9 +86,9 @@ export class Findings {
    *
    * @param subject the value that it reads, or else only its place
    */
-  public attempt<Result>(subject: Tree | Place, path: Path, step: () => Result): Result | undefined {
+  public attempt<Result>(subject: Tree | Place, path: Path, action: () => Result): Result | undefined {
     try {
-      return step();
+      return action();
     } catch (error) {
       if (!(error instanceof Unreadable)) throw error;
       const [at, value] = "at" in subject ? [subject.at, subject] : [subject];

@@ -11,11 +11,11 @@ import type { Lookup } from "./variables";
 /**
  * Refuses the variables that a project has taken from the shell, if their values are another environment's.
  *
- * @param asked the names that the reading has looked up in the shell
+ * @param requested the names that the reading has looked up in the shell
  */
 export function refuseForeignExports(
   project: Tree,
-  asked: ReadonlySet<string>,
+  requested: ReadonlySet<string>,
   shell: Lookup,
   sources: SecretSources,
   findings: Findings,
@@ -28,7 +28,7 @@ export function refuseForeignExports(
   // `TAG=2 npx cdktf-mesos deploy` may well choose the version that another environment has.
   const images = [...membersOf(find(project, "services")).values()].map((service) => find(service, "image"));
   const values = allIn(project).filter(({ variables }) => variables?.length);
-  for (const name of asked) {
+  for (const name of requested) {
     const uses = values.filter(({ variables }) => variables?.includes(name));
     if (uses.length > 0 && uses.every((one) => images.includes(one))) continue;
     const problem = sources.foreignExport(name, shell(name) ?? "", read);

@@ -42,5 +42,5 @@ export function noteReturns(tree: Tree, findings: Findings, path: Path = []): vo
   const { replaced } = tree;
   if (replaced !== undefined && replaced.size > 1 && replaced.has(JSON.stringify(plain(tree))))
     findings.noteDifference("last-entry-wins", path);
-  for (const [step, part] of partsOf(tree)) noteReturns(part, findings, [...path, step]);
+  for (const [segment, part] of partsOf(tree)) noteReturns(part, findings, [...path, segment]);
 }

@@ -298,7 +298,7 @@ const envFile = orText(
 );
 
 /** The reason why settings for the output have no effect. */
-export const KEPT_OUTPUT = "the output goes to the agent's journal, and to cdktf-mesos logs";
+export const STORED_OUTPUT = "the output goes to the agent's journal, and to cdktf-mesos logs";
 
 const HOST = "a task gets nothing of its agent; remove it, or run this service elsewhere";
 
@@ -376,7 +376,7 @@ export const SERVICE: Shape = object({
   label_file: carried(labelFiles, ROUTES),
   ...idle("annotations", "no tool reads them"),
   logging: carried(anything, "`driver: none` drops the output; other settings have no effect"),
-  ...idle("attach", KEPT_OUTPUT),
+  ...idle("attach", STORED_OUTPUT),
   ...idle("tty stdin_open", "a task has no terminal, so a shell that waits for input ends at once", flag),
   ...idle("develop", "it is for development"),
   ...idle("pull_refresh_after", "a tag stays at its digest until you run cdktf-mesos deploy --pull"),

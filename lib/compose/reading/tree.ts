@@ -55,7 +55,8 @@ export function entriesOf(tree: Tree | undefined): readonly Tree[] {
 /** The value at a path, if there is one. */
 export function find(tree: Tree | undefined, ...path: Path): Tree | undefined {
   return path.reduce(
-    (found, step) => (typeof step === "number" ? entriesOf(found)[step] : membersOf(found).get(step)),
+    (found, segment) =>
+      typeof segment === "number" ? entriesOf(found)[segment] : membersOf(found).get(segment),
     tree,
   );
 }

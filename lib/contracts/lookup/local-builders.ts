@@ -32,14 +32,14 @@ function storedLogin(registry: string, env: NodeJS.ProcessEnv): string | undefin
     Object.entries(objectOf(table)).find(([key]) => registryOf(key) === registry)?.[1];
   for (const { auths, credHelpers, credsStore } of files.map((file) => objectOf(readJson(file)))) {
     const login =
-      askHelper(textOf(entryOf(credHelpers) ?? credsStore), registry, env) ??
+      queryHelper(textOf(entryOf(credHelpers) ?? credsStore), registry, env) ??
       textOf(objectOf(entryOf(auths)).auth);
     if (/^[\w+/=-]+$/.test(login)) return login;
   }
   return undefined;
 }
 
-function askHelper(helper: string, registry: string, env: NodeJS.ProcessEnv): string | undefined {
+function queryHelper(helper: string, registry: string, env: NodeJS.ProcessEnv): string | undefined {
   if (!/^[\w.-]+$/.test(helper)) return undefined;
   const input = registry === DOCKER_HUB ? "https://index.docker.io/v1/" : registry;
   const { stdout } = spawnSync(`docker-credential-${helper}`, ["get"], {

@@ -1,7 +1,7 @@
 /** Queries a registry for the configuration of an image, or whether it has one. It downloads no layers. */
 import { objectOf } from "../attempt";
 import { type Variant, variantOf } from "../image-manifest";
-import { type Answer, type Dialogue, RegistryClient } from "../registry-client";
+import { type RegistryResponse, type Dialogue, RegistryClient } from "../registry-client";
 import {
   type ImageConfiguration,
   parseObject,
@@ -40,7 +40,7 @@ function clientOf({ repository }: ImageName, loginFor: LoginFor): RegistryClient
  *
  * @returns the status of the last response, or 0 without one
  */
-export function* askForStatus(
+export function* fetchStatus(
   image: ImageName,
   loginFor: LoginFor,
 ): Dialogue<{ readonly status: number; readonly hasLoggedIn: boolean }> {
@@ -56,21 +56,21 @@ export function* askForStatus(
 }
 
 /** Reads the configuration of an image's variant for our agents. */
-export function* askRegistry(image: ImageName, loginFor: LoginFor): Dialogue<ImageConfiguration> {
+export function* fetchConfiguration(image: ImageName, loginFor: LoginFor): Dialogue<ImageConfiguration> {
   const client = clientOf(image, loginFor);
   const headers = [`Accept: ${FORMATS.join(", ")}`];
   const get = (path: string) => withIpv4(client.get({ url: `${repositoryUrl(image)}/${path}`, headers }));
-  function* getPart(kind: string, descriptor: unknown): Dialogue<Answer> {
+  function* getPart(kind: string, descriptor: unknown): Dialogue<RegistryResponse> {
     const digest = textOf(objectOf(descriptor).digest);
     if (/^sha\d+:[0-9a-f]{64,128}$/.test(digest)) return yield* get(`${kind}/${digest}`);
     return { status: 0, challenge: "", body: "", problem: NO_IMAGE };
   }
 
-  let answer = yield* get(`manifests/${image.reference}`);
-  const { manifests } = parseObject(answer.body);
-  if (Array.isArray(manifests)) answer = yield* getPart("manifests", variantOf(manifests as Variant[]));
-  if (answer.status === 200) answer = yield* getPart("blobs", parseObject(answer.body).config);
-  const { status, problem, isSilent, body } = answer;
+  let response = yield* get(`manifests/${image.reference}`);
+  const { manifests } = parseObject(response.body);
+  if (Array.isArray(manifests)) response = yield* getPart("manifests", variantOf(manifests as Variant[]));
+  if (response.status === 200) response = yield* getPart("blobs", parseObject(response.body).config);
+  const { status, problem, isSilent, body } = response;
   if (problem !== undefined) return { ...unread(problem), isSilent };
   if (status !== 200) {
     const cause = REFUSALS[status] ?? `the registry answers with status ${status}`;
@@ -85,12 +85,12 @@ export function* askRegistry(image: ImageName, loginFor: LoginFor): Dialogue<Ima
  *
  * @see https://github.com/docker/hub-feedback/issues/2464
  */
-function* withIpv4(dialogue: Dialogue<Answer>): Dialogue<Answer> {
-  let step = dialogue.next();
-  while (!step.done) {
-    const first: Answer = yield step.value;
-    const second: Answer = first.status === 429 ? yield { ...step.value, onlyIpv4: true } : first;
-    step = dialogue.next(second.problem === undefined ? second : first);
+function* withIpv4(dialogue: Dialogue<RegistryResponse>): Dialogue<RegistryResponse> {
+  let next = dialogue.next();
+  while (!next.done) {
+    const first: RegistryResponse = yield next.value;
+    const second: RegistryResponse = first.status === 429 ? yield { ...next.value, onlyIpv4: true } : first;
+    next = dialogue.next(second.problem === undefined ? second : first);
   }
-  return step.value;
+  return next.value;
 }

@@ -3,9 +3,9 @@ import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Answer, Dialogue, Request } from "../registry-client";
+import type { RegistryResponse, Dialogue, Request } from "../registry-client";
 
-export type { Answer, Dialogue, Request };
+export type { RegistryResponse, Dialogue, Request };
 
 const REQUEST_SEC = 5;
 const MOST_BYTES = 4 * 2 ** 20;
@@ -19,7 +19,7 @@ const PROBLEMS: Readonly<Record<string, string>> = {
 };
 
 /** The exit codes after which the registry has responded. */
-const AFTER_ANSWER = ["60", "63"];
+const AFTER_RESPONSE = ["60", "63"];
 
 /** Carries all dialogues to their ends, with one run of curl for each round. Each request has 5 seconds. */
 export function converse<Result>(dialogues: readonly Dialogue<Result>[], env: NodeJS.ProcessEnv): Result[] {
@@ -27,15 +27,15 @@ export function converse<Result>(dialogues: readonly Dialogue<Result>[], env: No
   for (;;) {
     const open = all.filter(({ step }) => !step.done);
     if (open.length === 0) return all.map(({ step }) => step.value as Result);
-    const answers = send(
+    const responses = send(
       open.map(({ step }) => step.value as Request),
       env,
     );
-    open.forEach((one, index) => (one.step = one.dialogue.next(answers[index] as Answer)));
+    open.forEach((one, index) => (one.step = one.dialogue.next(responses[index] as RegistryResponse)));
   }
 }
 
-function send(requests: readonly Request[], env: NodeJS.ProcessEnv): Answer[] {
+function send(requests: readonly Request[], env: NodeJS.ProcessEnv): RegistryResponse[] {
   const cwd = fs.mkdtempSync(join(tmpdir(), "cdktf-mesos-lookup-"));
   try {
     // Logins go through the standard input, because other users can read arguments.
@@ -80,9 +80,9 @@ function send(requests: readonly Request[], env: NodeJS.ProcessEnv): Answer[] {
   }
 }
 
-function failure(code: string, isOldCurl: boolean): Answer {
+function failure(code: string, isOldCurl: boolean): RegistryResponse {
   const silence = isOldCurl ? "that needs curl 7.68 or later" : "the registry does not answer";
-  const isSilent = !isOldCurl && !AFTER_ANSWER.includes(code);
+  const isSilent = !isOldCurl && !AFTER_RESPONSE.includes(code);
   return { status: 0, challenge: "", body: "", problem: PROBLEMS[code] ?? silence, isSilent };
 }
 

@@ -7,7 +7,7 @@
 import { dependable, TerraformLocal } from "cdktf";
 import { CHECKSUMS, SECRETS } from "../../contracts/terraform-names";
 import type { TerraformData } from "../../private/terraform-data";
-import { addCheck, ignoreChanges } from "../../private/kept-value";
+import { addCheck, ignoreChanges } from "../../private/preserved-value";
 import { stackVariable, OPTIONAL_TEXT } from "../../private/shared-children";
 import { ERROR_CODES } from "../../contracts/condition-marks";
 

@@ -1,5 +1,5 @@
 import { AGENT_TASK, MASTERS_JOB } from "../../contracts/monitoring-names";
-import { held, type Recording, relabel, since } from "./promql";
+import { lastKnown, type Recording, relabel, since } from "./promql";
 
 const DECLARED = `task:copies:declared{task='${AGENT_TASK}'}`;
 
@@ -39,7 +39,7 @@ export const MACHINE_SERIES: readonly Recording[] = [
     record: "agent:memory:ratio",
     expr: byAgent("1 - node_memory_MemAvailable_bytes / node_memory_MemTotal_bytes"),
   },
-  held("agent:disk:ratio", byAgent(diskRatio())),
+  lastKnown("agent:disk:ratio", byAgent(diskRatio())),
   { record: "agent:booted:seconds", expr: byAgent("node_boot_time_seconds") },
   reserved("cpus", 0.1),
   reserved("mem", 32),

@@ -17,6 +17,6 @@ export function since(record: string, condition: string, labels = ""): Recording
 }
 
 /** Keeps the last values of a series while the machine that measures it is away, so that its alerts do not seem to be over. */
-export function held(record: string, query: string): Recording {
+export function lastKnown(record: string, query: string): Recording {
   return { record, expr: `${query} or (${record} and on () (agents:short or masters:leaderless))` };
 }

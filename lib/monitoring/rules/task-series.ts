@@ -1,5 +1,5 @@
 import type { WatchedTask } from "../watched-tasks";
-import { held, type Recording, relabel, since } from "./promql";
+import { lastKnown, type Recording, relabel, since } from "./promql";
 
 /** Condition that a task runs fewer replicas than declared. */
 export const TOO_FEW = "task:copies:running < task:copies:declared";
@@ -69,7 +69,7 @@ export const TASK_SERIES: readonly Recording[] = [
     expr: "sum by (route, task) (rate(mesos_route_responses_total{code='5xx'}[1m]))",
   },
   { record: "route:response:seconds", expr: "max by (route) (mesos_route_response_seconds)" },
-  held("route:certificate:end", "min by (route) (mesos_route_certificate_end_seconds)"),
+  lastKnown("route:certificate:end", "min by (route) (mesos_route_certificate_end_seconds)"),
   // The routers count the requests of tasks that do not count them.
   { record: "task:requests:rate", expr: `${requests(REAL)} or sum by (task) (route:requests:rate)` },
   {
@@ -80,14 +80,14 @@ export const TASK_SERIES: readonly Recording[] = [
     record: "task:response:p95",
     expr: `histogram_quantile(0.95, sum by (task, le) (${measured("bucket", REAL)}))`,
   },
-  held("volume:present", "max by (volume, agent) (mesos_volume_present)"),
-  held("volume:free:bytes", "max by (volume, agent) (mesos_volume_free_bytes)"),
-  held(
+  lastKnown("volume:present", "max by (volume, agent) (mesos_volume_present)"),
+  lastKnown("volume:free:bytes", "max by (volume, agent) (mesos_volume_free_bytes)"),
+  lastKnown(
     "volume:used:ratio",
     "max by (volume, agent) (mesos_volume_used_bytes / (mesos_volume_used_bytes + mesos_volume_free_bytes))",
   ),
-  held("volume:backup:failed", "max by (volume) (mesos_volume_backup_failed)"),
-  held("volume:backup:seconds", "max by (volume) (mesos_volume_backup_timestamp_seconds)"),
+  lastKnown("volume:backup:failed", "max by (volume) (mesos_volume_backup_failed)"),
+  lastKnown("volume:backup:seconds", "max by (volume) (mesos_volume_backup_timestamp_seconds)"),
   ...["running", "failed", "late"].map((state) => ofLeader(`job:${state}`, state)),
   ofLeader("job:due:seconds", "due_timestamp_seconds"),
   ofLeader("job:succeeded:seconds", "succeeded_timestamp_seconds"),

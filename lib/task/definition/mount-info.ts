@@ -1,7 +1,7 @@
 /** Turns `files`, `tmpfs` and `sharedMemoryMiB` into the mounts of a container's spec. */
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
-import type { MountStep } from "../../contracts/container-spec";
+import type { ContainerMount } from "../../contracts/container-spec";
 import { ValidationError } from "../../errors";
 import { FILE_PREFIX } from "../../contracts/definition-format";
 import { type FilesArchive, packFiles } from "../properties/files-archive";
@@ -27,7 +27,7 @@ type Files = readonly (readonly [path: string, file: TaskFile])[];
 export function withMounts(scope: Construct, task: CompleteTask): CompleteTask {
   const files = Object.entries(task.files ?? {}).sort(([a], [b]) => (a < b ? -1 : 1));
   const archive = files.length > 0 ? packFiles(scope, task, files) : undefined;
-  const container = { ...task.container, mounts: mountSteps(scope, task, fileSteps(files, archive)) };
+  const container = { ...task.container, mounts: containerMounts(scope, task, fileMounts(files, archive)) };
   if (archive === undefined) return { ...task, container };
   const [texts, secrets]: [Record<string, string>, CompleteTask["secrets"]] = [{}, { ...task.secrets }];
   files.forEach(([, { _content: content }], index) => {
@@ -44,7 +44,7 @@ export function withMounts(scope: Construct, task: CompleteTask): CompleteTask {
   };
 }
 
-function fileSteps(files: Files, archive: FilesArchive | undefined): MountStep[] {
+function fileMounts(files: Files, archive: FilesArchive | undefined): ContainerMount[] {
   return files.map(([path, { _options: options }], index) => ({
     kind: archive?.folders.includes(path) ? "folder" : "file",
     name: `${index + 1}`,
@@ -53,32 +53,42 @@ function fileSteps(files: Files, archive: FilesArchive | undefined): MountStep[]
   }));
 }
 
-function tmpfsStep({ path, sizeMiB, mode = "1777", owner, [TMPFS_FLAGS]: flags }: TmpfsWithFlags): MountStep {
+function tmpfsMount({
+  path,
+  sizeMiB,
+  mode = "1777",
+  owner,
+  [TMPFS_FLAGS]: flags,
+}: TmpfsWithFlags): ContainerMount {
   const [uid, gid] = owner?.split(":").map(Number) ?? [];
   return { kind: "tmpfs", path, mode, sizeMiB, uid, gid, flags };
 }
 
 /** Outer paths come first, as in Docker. Mesos has mounted the volumes before, so an agent mounts those again that it has hidden. */
-function mountSteps(scope: Construct, task: CompleteTask, files: readonly MountStep[]): MountStep[] {
+function containerMounts(
+  scope: Construct,
+  task: CompleteTask,
+  files: readonly ContainerMount[],
+): ContainerMount[] {
   const { tmpfs = [], sharedMemoryMiB: sizeMiB } = task;
   const shared = sizeMiB === undefined ? [] : [{ path: "/dev/shm", sizeMiB }];
-  const own = [...[...tmpfs, ...shared].map(tmpfsStep), ...files];
-  const volumes = task.volumes.map(({ path }): MountStep => ({ kind: "volume", path }));
+  const own = [...[...tmpfs, ...shared].map(tmpfsMount), ...files];
+  const volumes = task.volumes.map(({ path }): ContainerMount => ({ kind: "volume", path }));
   validatePaths(scope, [...own, ...volumes]);
   // Only the agent knows the links of the image, by which any folder may lie above a volume.
   const hidden = own.some(({ kind }) => kind !== "file") ? volumes : [];
-  const depth = ({ path }: MountStep) => path.split("/").length;
+  const depth = ({ path }: ContainerMount) => path.split("/").length;
   return [...own, ...hidden].sort((a, b) => depth(a) - depth(b));
 }
 
-function validatePaths(scope: Construct, steps: readonly MountStep[]): void {
+function validatePaths(scope: Construct, mounts: readonly ContainerMount[]): void {
   const refuse = (rule: string) =>
     new ValidationError(scope, `'files', 'tmpfs' and 'volumes' must ${rule}`, "files");
-  for (const step of steps) {
-    const path = JSON.stringify(step.path);
-    if (steps.some((other) => other !== step && other.path === step.path))
+  for (const mount of mounts) {
+    const path = JSON.stringify(mount.path);
+    if (mounts.some((other) => other !== mount && other.path === mount.path))
       throw refuse(`have different paths, got ${path} twice; remove one`);
-    const file = steps.find((other) => other.kind === "file" && step.path.startsWith(`${other.path}/`));
+    const file = mounts.find((other) => other.kind === "file" && mount.path.startsWith(`${other.path}/`));
     if (file !== undefined)
       throw refuse(`have no path within a file, got ${path} within ${JSON.stringify(file.path)}; move one`);
   }

@@ -13,11 +13,11 @@ const LONGEST_EXPRESSION = 10_000;
  * form. The first character of a template, as in `${`, is escaped too: next to a Terraform value, cdktf takes even an
  * escaped `${` for an open template. Terraform itself quotes the Terraform values inside, once it knows them.
  *
- * @param keepsTypes whether the token of a text may also become a number or a list
+ * @param preservesTypes whether the token of a text may also become a number or a list
  */
-export function definitionText(value: unknown, { keepsTypes = false } = {}): string {
-  const text = (one: unknown) => definitionText(one, { keepsTypes });
-  if (typeof value === "string") return quoted(value, keepsTypes);
+export function definitionText(value: unknown, { preservesTypes = false } = {}): string {
+  const text = (one: unknown) => definitionText(one, { preservesTypes });
+  if (typeof value === "string") return quoted(value, preservesTypes);
   if (Token.isUnresolved(value)) return Fn.jsonencode(terraformValue(value));
   if (Array.isArray(value)) return `[${value.map(text).join(",")}]`;
   if (typeof value === "object" && value !== null) {
@@ -27,10 +27,10 @@ export function definitionText(value: unknown, { keepsTypes = false } = {}): str
   return JSON.stringify(value);
 }
 
-function quoted(text: string, keepsType: boolean): string {
+function quoted(text: string, preservesType: boolean): string {
   if (!hasToken(text)) return `"${asciiJson(text)}"`;
   const [parts, value] = [partsOf(text), terraformLiteral(text)];
-  if (parts.length === 1) return Fn.jsonencode(keepsType ? value : Fn.tostring(value));
+  if (parts.length === 1) return Fn.jsonencode(preservesType ? value : Fn.tostring(value));
   if (text.length <= LONGEST_EXPRESSION && text === text.normalize("NFC") && !/\}\p{Mark}/u.test(text))
     return Fn.jsonencode(value);
   // The literal parts stay out of Terraform's expressions.

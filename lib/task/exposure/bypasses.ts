@@ -46,7 +46,7 @@ export function lostGuards(guarded: Rivalled, open: OpenWay): Loss[] {
   const isNarrow = open.namesNetworks && isClosed(found);
   const lost: [Guard, Paths | false | undefined][] = [
     ["password", wanted.hasPassword && !found.hasPassword && shared],
-    ["networks", shared && wanted.cidrs && !keepsNetworks(wanted.cidrs, open) && shared],
+    ["networks", shared && wanted.cidrs && !preservesNetworks(wanted.cidrs, open) && shared],
     ["limit", wanted.limits?.map((limit) => unlimitedPaths(limit, guarded, open)).find(Boolean)],
     ["rules", wanted.hasUnreadRules && !found.hasPassword && !isNarrow && shared],
   ];
@@ -97,7 +97,7 @@ const visitorsBy = memoized(({ ingress, guards }: OpenWay) =>
 );
 
 /** Values that only Terraform knows cannot be compared. The route must then have networks of its own, or the same. */
-function keepsNetworks(cidrs: readonly string[], open: OpenWay): boolean {
+function preservesNetworks(cidrs: readonly string[], open: OpenWay): boolean {
   const [wanted, found] = [networksOf(cidrs), networksOf(open.guards.cidrs ?? EVERYONE)];
   if (!wanted.isClosed || wanted.text === found.text) return true;
   if (visitorsBy(open).every((one) => wanted.admits(one) || cidrs.includes(one))) return true;

@@ -7,7 +7,7 @@ import type { EcrRepository } from "../../contracts/image-build";
 /** A private repository in Amazon ECR for the versions of one image. A destroy removes it with its images. */
 export class ImageRepository extends Construct {
   /** The input by which a provisioner finds it. */
-  public readonly stepInput: EcrRepository;
+  public readonly provisionerInput: EcrRepository;
 
   constructor(scope: Construct, id: string, clusterName: string, imageName: string) {
     super(scope, id);
@@ -21,7 +21,7 @@ export class ImageRepository extends Construct {
     });
     const provider = awsProviderOf(this);
     const roles = Array.isArray(provider?.assumeRole) ? provider.assumeRole : [];
-    this.stepInput = {
+    this.provisionerInput = {
       url: repository.repositoryUrl,
       account: repository.registryId,
       region: repository.region,

@@ -8,14 +8,14 @@ import { offeredPorts } from "./host-ports";
  * Resources that an agent offers, in the format of its flag `--resources`.
  *
  * @param size CPUs and memory; without them, a host adds those it has
- * @param kept ports that it does not offer
+ * @param reserved ports that it does not offer
  */
 export function mesosResources(
   size: MachineSize | undefined,
   group?: string,
-  kept: readonly number[] = [],
+  reserved: readonly number[] = [],
 ): string {
-  const ports = offeredPorts(kept);
+  const ports = offeredPorts(reserved);
   const own = group === undefined ? "" : `;${groupResource(group)}:${GROUP_OFFERED}`;
   const sizes = size === undefined ? "" : `cpus:${size.cpus};mem:${size.memoryMiB};`;
   return `${sizes}ports:[${ports.join(",")}];${SPREAD_OFFERED};${FORMAT_RESOURCE}:1${own}`;

@@ -8,8 +8,8 @@ export const AGENT_PORTS: readonly PortRange[] = [
 ];
 
 /** The ports that an agent offers, as ranges like `31000-32000`, without those in `kept`. */
-export function offeredPorts(kept: readonly number[]): string[] {
-  return kept.reduce(without, AGENT_PORTS).map((range) => range.join("-"));
+export function offeredPorts(reserved: readonly number[]): string[] {
+  return reserved.reduce(without, AGENT_PORTS).map((range) => range.join("-"));
 }
 
 function without(ranges: readonly PortRange[], port: number): readonly PortRange[] {

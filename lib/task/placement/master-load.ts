@@ -7,8 +7,8 @@ const BASE_MIB = 900;
 const TASK_MIB = 0.25;
 
 /** A deploy has a Node process and a session on the master for each service that it waits for, and the README recommends 40 at once. */
-const STEP_MIB = 15;
-const STEPS = 40;
+const PROVISIONER_MIB = 15;
+const PROVISIONERS = 40;
 
 /**
  * Three launchers and the leading master need about a fifth of a processor for 1,000 tasks. That is half of what a `t3.small` or
@@ -20,7 +20,11 @@ const MOST = 2500;
 /** Number of tasks that a master can hold. An unknown type counts as the largest. */
 export function mostTasksOf(masterType = ""): number {
   const spareMiB = (instanceSize(masterType)?.memoryMiB ?? Infinity) - BASE_MIB;
-  const byMemory = Math.max(spareMiB / (STEP_MIB + TASK_MIB), (spareMiB - STEPS * STEP_MIB) / TASK_MIB, 0);
+  const byMemory = Math.max(
+    spareMiB / (PROVISIONER_MIB + TASK_MIB),
+    (spareMiB - PROVISIONERS * PROVISIONER_MIB) / TASK_MIB,
+    0,
+  );
   return Math.floor(Math.min(byMemory, /^t\d/.test(masterType) ? MOST_BURSTABLE : MOST));
 }
 

@@ -11,7 +11,7 @@ export function containerSpec(task: TaskSettings): ContainerSpec | undefined {
   const limits = Object.entries(ulimits)
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, { soft, hard = soft }]) => [name, { soft, hard }] as const);
-  const kept = capabilities.map(capabilityName);
+  const retained = capabilities.map(capabilityName);
   const spec: ContainerSpec = {
     ...container,
     user: task.user,
@@ -24,7 +24,7 @@ export function containerSpec(task: TaskSettings): ContainerSpec | undefined {
     extraHosts: unlessEmpty(task.extraHosts),
     role: task.role?.roleArn,
     ulimits: unlessEmpty(Object.fromEntries(limits)),
-    droppedCapabilities: unlessEmpty(DEFAULT_CAPABILITIES.filter((name) => !kept.includes(name))),
+    droppedCapabilities: unlessEmpty(DEFAULT_CAPABILITIES.filter((name) => !retained.includes(name))),
     seccomp: seccomp || undefined,
     readOnlyRoot: task.readOnlyRoot || undefined,
     mounts: unlessEmpty(container.mounts),

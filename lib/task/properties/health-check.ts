@@ -161,7 +161,7 @@ export class HealthCheck {
    *
    * @internal
    */
-  public _asks(port: number, path: string): boolean {
+  public _requests(port: number, path: string): boolean {
     const { question } = this;
     return question.kind === "http" && question.port === port && question.path === path;
   }

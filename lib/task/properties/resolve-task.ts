@@ -34,7 +34,7 @@ const RULES = Object.entries<TaskRule<unknown>>(TASK_RULES) as [keyof MesosTaskP
  *
  * @param amend changes the task once each property is valid, before the rules about several of them
  */
-export function taskSpec(
+export function resolveTask(
   scope: Construct,
   props: MesosTaskProps,
   amend = (task: CompleteTask) => task,
@@ -48,7 +48,7 @@ export function taskSpec(
   validateStack(scope, props);
   validateOneCommand(scope, props);
   validateOneOrigin(scope, props);
-  const checked = withDefaults({ ...props, image: props.cluster._launcher.imageName(scope, props.image) });
+  const checked = withDefaults({ ...props, image: props.cluster._registry.imageName(scope, props.image) });
   for (const [name, { check }] of RULES) if (checked[name] !== undefined) check?.(scope, name, checked[name]);
   if (checked.isPlainMesos) validatePlainMesosUse(scope, checked);
   validateAutoscalingUse(scope, props);
@@ -56,7 +56,7 @@ export function taskSpec(
   validateNameUse(scope, task);
   validateRoleUse(scope, task);
   validateNetworkUse(scope, task);
-  validateCpus(scope, task.cpus, props.cluster._launcher.agents.members === undefined);
+  validateCpus(scope, task.cpus, props.cluster._registry.agents.members === undefined);
   validateMemoryLimit(scope, task);
   validateVolumeUse(scope, task);
   validateVolumeAgent(scope, task);
@@ -67,7 +67,7 @@ export function taskSpec(
 /** All properties of a task, given or by default. */
 export function withDefaults(props: MesosTaskProps & WithContainer): CompleteTask {
   const values = RULES.map(([name, rule]) => [name, props[name] ?? rule.default?.(props)]);
-  const { isPlainMesos } = props.cluster._launcher;
+  const { isPlainMesos } = props.cluster._registry;
   return {
     ...Object.fromEntries(values),
     ...props[SPEC],

@@ -297,7 +297,7 @@ function healthCheckOf(scope: Construct, routes: TaskRoute[], given?: HealthChec
   for (const { port, healthPath } of routes) {
     if (port === undefined || healthPath === undefined) continue;
     check ??= HealthCheck.http(port, healthPath);
-    if (check._asks(port, healthPath)) continue;
+    if (check._requests(port, healthPath)) continue;
     throw new ValidationError(
       scope,
       `'routes.healthPath' must be the same as ${given ? "'healthCheck'" : "that of the other routes"}, got ` +

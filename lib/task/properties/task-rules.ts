@@ -66,7 +66,7 @@ type TaskRules = {
 
 /**
  * Kind, limits and default of everything a task may declare. `MesosTaskProps` describes the properties; rules about several of them are
- * in `taskSpec`.
+ * in `resolveTask`.
  *
  * A changed default restarts live tasks.
  */
@@ -121,7 +121,7 @@ export const TASK_RULES = {
   protection: {
     kind: "number",
     check: validateProtection,
-    default: ({ cluster }) => cluster._launcher.protection,
+    default: ({ cluster }) => cluster._registry.protection,
   },
   networks: { kind: "texts", check: validateNetworks },
   clusterAccess: { kind: "numbers", check: validateClusterAccess },
@@ -143,7 +143,7 @@ export const TASK_RULES = {
   fixedAddress: {
     kind: "flag",
     check: validateFlag,
-    default: ({ cluster }) => cluster._launcher.fixedAddresses,
+    default: ({ cluster }) => cluster._registry.fixedAddresses,
   },
   spread: { kind: "flag", default: () => false },
   agentGroup: { kind: "text", check: validateGroupName },

@@ -1,5 +1,5 @@
 import type { Construct } from "constructs";
-import { WORD_PREFIX } from "../../contracts/definition-format";
+import { ARGUMENT_PREFIX } from "../../contracts/definition-format";
 import { validateSecret } from "../../private/secret-check";
 import { CommandSecrets } from "./command-secrets";
 import { secretVariable } from "./secret-variable";
@@ -141,7 +141,7 @@ export function validateSecrets(
   for (const [name, secret] of Object.entries(secrets)) {
     // Programs such as Elasticsearch have settings with dots in their names. Any variable of a Compose file may become a secret file.
     const isValid = secret._file
-      ? VARIABLE_NAME.test(name) || name.startsWith(WORD_PREFIX)
+      ? VARIABLE_NAME.test(name) || name.startsWith(ARGUMENT_PREFIX)
       : /^[A-Za-z_][\w.-]*$/.test(name);
     if (!isValid) {
       throw invalid(scope, property, "have names of letters, digits and _.-", name);

@@ -70,7 +70,7 @@ export function validatePlainText(scope: Construct, property: string, text: stri
 /** Refuses texts that cannot reach a process: arguments and variables end at a NUL, and Mesos reads UTF-8. */
 export function validateTexts(scope: Construct, property: string, texts: readonly string[]): void {
   // Nobody checks the types of a program in JavaScript: { PORT: 80 }.
-  const [other] = texts.filter((text: unknown) => typeof text !== "string").map(nameOf);
+  const [other] = texts.filter((text: unknown) => typeof text !== "string").map(valueText);
   if (other !== undefined) {
     throw new ValidationError(
       scope,
@@ -97,6 +97,6 @@ export function validateKnownTexts(scope: Construct, property: string, texts: re
   validateTexts(scope, property, texts);
 }
 
-function nameOf(value: unknown): string {
+function valueText(value: unknown): string {
   return typeof value === "object" && value !== null ? "an object" : String(value);
 }

@@ -1,7 +1,7 @@
 import { dependable, type LocalExecProvisioner, type Postcondition } from "cdktf";
 import type { Construct } from "constructs";
 import { VOLUME_SOURCES } from "../../contracts/terraform-names";
-import { keepValue } from "../../private/kept-value";
+import { preserveValue } from "../../private/preserved-value";
 import { TerraformData } from "../../private/terraform-data";
 import { instanceIdOf } from "../../ssh/mesos-host";
 import { type CloudVolumePlan, planCloudVolume } from "./cloud-volume-plan";
@@ -123,10 +123,16 @@ export class CloudVolumes extends Volumes {
     // mounted again after somebody has detached it
     agent.offered.addOverride(`triggers.attachment_${volumeName}`, disk.attachment.id);
     record.dependsOn = [...(record.dependsOn ?? []), dependable(disk.attachment)];
-    const isKept = props.deleteOnRemoval !== true;
-    guardDestroy(volume, record, isKept);
-    const facts = { disk: { id, region, address: `aws_ebs_volume.${friendlyUniqueId}`, kept: isKept } };
-    return { record, fate: isKept ? "keep" : "discard", kept: disk.kept, mount: disk.attachment.id, facts };
+    const isRetained = props.deleteOnRemoval !== true;
+    guardDestroy(volume, record, isRetained);
+    const facts = { disk: { id, region, address: `aws_ebs_volume.${friendlyUniqueId}`, kept: isRetained } };
+    return {
+      record,
+      fate: isRetained ? "keep" : "discard",
+      kept: disk.kept,
+      mount: disk.attachment.id,
+      facts,
+    };
   }
 
   /** Creates the resource that creates a volume on its agent, once, and stops later plans that would lose its data. */
@@ -153,7 +159,9 @@ export class CloudVolumes extends Volumes {
       provisioners: agent.run(props.command),
       lifecycle: { ignoreChanges: ["input.created"], postcondition: [loss, ...props.checks] },
     });
-    keepValue(record, "place", `"${props.kind} on ${host}"`, (live) => movedFrom(volume, props.kind, live));
+    preserveValue(record, "place", `"${props.kind} on ${host}"`, (live) =>
+      movedFrom(volume, props.kind, live),
+    );
     return record;
   }
 
@@ -181,9 +189,9 @@ interface RecordProps {
  * Stops a destroy before it deletes a disk that the code wants kept. Terraform takes `final_snapshot` from the state, so it makes no
  * snapshot until a deploy has recorded the change.
  */
-function guardDestroy({ node }: IVolume, record: TerraformData, isKept: boolean): void {
-  record.addOverride("input.kept", isKept);
-  if (!isKept) return;
+function guardDestroy({ node }: IVolume, record: TerraformData, isRetained: boolean): void {
+  record.addOverride("input.kept", isRetained);
+  if (!isRetained) return;
   const guard: LocalExecProvisioner = {
     type: "local-exec",
     when: "destroy",

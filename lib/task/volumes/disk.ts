@@ -88,7 +88,7 @@ export class Disk extends Construct {
     const [liveSize, zone] = [this.liveSize(), this.declaredZone()];
     const liveZone = `aws_ebs_volume.${this.volume.friendlyUniqueId}.availability_zone`;
     return [
-      ...this.keptDataCheck(isNew),
+      ...this.retainedDataCheck(isNew),
       ...this.earlierDiskCheck(isNew),
       this.check(
         `${liveSize} <= ${sizeGiB}`,
@@ -129,7 +129,7 @@ export class Disk extends Construct {
     });
   }
 
-  private keptDataCheck(isNew: string): Postcondition[] {
+  private retainedDataCheck(isNew: string): Postcondition[] {
     const { useKeptData, useAnyData, startEmpty } = this.props;
     if (startEmpty === true) return [];
     const ids = this.snapshotIds;

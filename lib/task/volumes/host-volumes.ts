@@ -2,7 +2,7 @@ import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { guestOn } from "../../private/environments";
-import { keepValue } from "../../private/kept-value";
+import { preserveValue } from "../../private/preserved-value";
 import { validateKind } from "../../private/property-kinds";
 import { TerraformData } from "../../private/terraform-data";
 import { instanceIdOf } from "../../ssh/mesos-host";
@@ -64,7 +64,7 @@ export class HostVolumes extends Volumes {
         ...(stack ? [`claim ${folder} ${stack} ${resource} ${fate} \${self.id}`] : []),
       ]),
     });
-    keepValue(record, "host", JSON.stringify(host), (live) => movedFrom(volume, live));
+    preserveValue(record, "host", JSON.stringify(host), (live) => movedFrom(volume, live));
     agent.add(volume);
     const kept = `The data of the volume ${name} is kept on ${host}. To delete it, run there: sudo rm -r ${folder}\n`;
     const owner = record.getStringAttribute("id");

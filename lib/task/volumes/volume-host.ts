@@ -34,7 +34,7 @@ export interface BackupAgent {
 }
 
 /** The part of an `IVolume` that its agent needs. */
-interface HeldVolume {
+interface HostedVolume {
   readonly _place: Readonly<Record<"host" | "folder" | "resource", string>>;
 }
 
@@ -101,7 +101,7 @@ export class VolumeHost extends Construct {
    *
    * @param disk id, device and size of its disk, with colons between them
    */
-  public add({ _place: { resource, folder } }: HeldVolume, disk?: string): void {
+  public add({ _place: { resource, folder } }: HostedVolume, disk?: string): void {
     this.volumes.push([resource, folder, ...(disk === undefined ? [] : [disk])].join(":"));
   }
 
@@ -110,7 +110,7 @@ export class VolumeHost extends Construct {
    *
    * @param mirror the cluster's `artifactMirror`
    */
-  public allowBackups({ _place: { host } }: HeldVolume, mirror?: string): BackupAgent {
+  public allowBackups({ _place: { host } }: HostedVolume, mirror?: string): BackupAgent {
     if (this.backups !== undefined) return this.backups;
     const { machine, ssh } = this.props;
     const scope = this.node.scope as Construct;
@@ -152,7 +152,7 @@ export class VolumeHost extends Construct {
     return onNode(this, ssh, machine, [remote(`sudo ${VolumeHost.ROOT}/bin/volumes ${args}`)]);
   }
 
-  /** Provisioners that run it once for each line of arguments, in one `SharedStep`. */
+  /** Provisioners that run it once for each line of arguments, in one `SharedProvisioner`. */
   public runAll(lines: readonly string[]): ReturnType<typeof onNode> {
     const after = lines.map((args) => `sudo ${VolumeHost.ROOT}/bin/volumes ${args}`);
     return onNode(this, this.ssh, this.machine, [{ type: "shared", after }]);

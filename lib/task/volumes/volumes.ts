@@ -14,7 +14,7 @@ import { withMetadata } from "../../private/with-metadata";
 import { machineList } from "../../ssh/host-keys";
 import type { MesosHost } from "../../ssh/mesos-host";
 import { type ClusterBasics, onDestroy, stored, storedAccess } from "../../ssh/on-destroy";
-import { localStep } from "../../ssh/provisioner";
+import { localProvisioner } from "../../ssh/provisioner";
 import type { VolumeRemoval } from "../../contracts/deploy-provisioners";
 import type { Owner } from "../../contracts/owner";
 import type { HostVolumeProps, IVolume, VolumeOptions, VolumePlace, VolumeProps } from "./volume";
@@ -237,8 +237,8 @@ export abstract class Volumes extends Construct {
       forget,
       hosts: "${each.value.machine}",
       root: VolumeHost.ROOT,
-      steps: [
-        localStep(this, "remove-volume", () => ({
+      destroyProvisioners: [
+        localProvisioner(this, "remove-volume", () => ({
           ...input,
           kept: kept(),
           successors: this.successors(),

@@ -8,8 +8,8 @@ import { childOf } from "../../private/shared-children";
 import { TerraformData } from "../../private/terraform-data";
 import { withMetadata } from "../../private/with-metadata";
 import { atDestroy } from "../../ssh/on-destroy";
-import { localStep } from "../../ssh/provisioner";
-import type { Launcher } from "../../deployment/launcher";
+import { localProvisioner } from "../../ssh/provisioner";
+import type { TaskRegistry } from "../../deployment/task-registry";
 import { onMasters } from "../../deployment/launcher-access";
 import { waitFor } from "../../deployment/preparations";
 import type { TaskVolume } from "../../task/properties/task-volume";
@@ -26,33 +26,37 @@ const ID = "ComposeData";
  */
 export class DataRecord extends TerraformData {
   /** The record of a cluster, which the first call creates. */
-  public static of(launcher: Launcher): DataRecord {
-    const record = childOf(launcher, ID, () => new DataRecord(launcher));
-    const volumes = launcher.node.scope && Volumes.of(launcher.node.scope);
-    for (const removal of [launcher.teardown.services, volumes?.removal]) record.checkBefore(removal);
+  public static of(registry: TaskRegistry): DataRecord {
+    const record = childOf(registry, ID, () => new DataRecord(registry));
+    const volumes = registry.node.scope && Volumes.of(registry.node.scope);
+    for (const removal of [registry.teardown.services, volumes?.removal]) record.checkBefore(removal);
     return record;
   }
 
   private readonly removals = new Set<TerraformData>();
-  private readonly ofSteps: OfRecord & Omit<Owner, "id">;
+  private readonly provisionerInput: OfRecord & Omit<Owner, "id">;
 
   private constructor(
-    launcher: Launcher,
+    registry: TaskRegistry,
     /** By the names of their tasks. */
     public readonly services = new Map<string, ServiceData>(),
   ) {
-    super(launcher, ID, {});
+    super(registry, ID, {});
     const text = () => recordText(services.values());
     const record = { name: this.friendlyUniqueId, hash: Lazy.stringValue({ produce: () => sha256(text()) }) };
-    this.ofSteps = { stack: launcher.owner.stack, project: launcher.owner.project, record };
-    const manifest = new TerraformData(launcher, "Manifest", {
+    this.provisionerInput = { stack: registry.owner.stack, project: registry.owner.project, record };
+    const manifest = new TerraformData(registry, "Manifest", {
       triggersReplace: {
         hash: record.hash,
-        masters: launcher.hosts.flatMap(({ instanceId }) => instanceId ?? []),
+        masters: registry.hosts.flatMap(({ instanceId }) => instanceId ?? []),
       },
-      dependsOn: launcher.files.upload(),
+      dependsOn: registry.files.upload(),
       provisioners: [
-        localStep(this, "check-manifest", { ...onMasters(launcher), ...this.ofSteps, owner: launcher.owner }),
+        localProvisioner(this, "check-manifest", {
+          ...onMasters(registry),
+          ...this.provisionerInput,
+          owner: registry.owner,
+        }),
       ],
     });
     withMetadata(manifest, () => ({ isGuard: true, keepsManifest: true }));
@@ -60,9 +64,9 @@ export class DataRecord extends TerraformData {
     this.addOverride("input", { [RECORD_KEY]: Lazy.stringValue({ produce: text }), of: "manifest" });
     waitFor(this, manifest);
     // A deploy that an agent refuses changes no service. The next one must make the same comparison.
-    launcher.agentCheck.hold(this);
-    launcher.agentCheck.follow(manifest);
-    launcher.release.record = { record, project: launcher.owner.project };
+    registry.agentCheck.addDependent(this);
+    registry.agentCheck.follow(manifest);
+    registry.release.record = { record, project: registry.owner.project };
   }
 
   /** A deploy that fails leaves no `Release`, and Terraform removes things without waiting for the check. */
@@ -70,7 +74,7 @@ export class DataRecord extends TerraformData {
     if (removal === undefined || this.removals.has(removal)) return;
     this.removals.add(removal);
     removal.provisioners &&= [
-      atDestroy(localStep(this, "check-manifest", this.ofSteps)),
+      atDestroy(localProvisioner(this, "check-manifest", this.provisionerInput)),
       ...removal.provisioners,
     ];
   }

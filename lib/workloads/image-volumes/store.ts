@@ -6,7 +6,7 @@ import { UpdateStrategy } from "../../task/properties/update-strategy";
 import type { IVolume, VolumePlace } from "../../task/volumes/volume";
 
 /** The reason why a task cannot have the folder, as a clause, and the change that lifts it. */
-export interface Obstacle {
+export interface Blocker {
   readonly cause: string;
   readonly fix?: string;
 }
@@ -47,7 +47,7 @@ export function storeRules(
 }
 
 /** A blocker that applies to a folder on any agent. */
-export function replicaObstacle(task: Placement): Obstacle | undefined {
+export function replicaBlocker(task: Placement): Blocker | undefined {
   if (task.updateStrategy === UpdateStrategy.START_FIRST)
     return {
       cause: "its old and its new version would both write there",
@@ -63,11 +63,11 @@ export function replicaObstacle(task: Placement): Obstacle | undefined {
  *
  * @param advice how to get another volume, like "give the application a volume"
  */
-export function placeObstacle(
+export function placementBlocker(
   { agentGroup, volumes = [] }: Placement,
   place: Pick<VolumePlace, "host" | "agentGroup"> | undefined,
   advice: string,
-): Obstacle | undefined {
+): Blocker | undefined {
   if (agentGroup !== undefined && agentGroup !== place?.agentGroup)
     return { cause: "it has an agentGroup", fix: `${advice} in that group` };
   if (volumes.some(({ volume }) => volume?._place?.host !== place?.host))
@@ -76,6 +76,6 @@ export function placeObstacle(
 }
 
 /** The end of a message about data that a blocker would lose. */
-export function becauseOf({ cause, fix }: Obstacle): string {
+export function becauseOf({ cause, fix }: Blocker): string {
   return `because ${cause}; ${fix === undefined ? "" : `${fix}, or `}set keepImageVolumes to false if that data is disposable`;
 }

@@ -5,7 +5,7 @@ import type { ServiceData } from "../../contracts/data-losses";
 import { type DatabaseImage, databaseOf } from "../../contracts/database-images";
 import { PropertyError, ValidationError } from "../../errors";
 import { isUnitTest } from "../../private/unit-test";
-import { Launcher } from "../../deployment/launcher";
+import { TaskRegistry } from "../../deployment/task-registry";
 import { readDockerfile } from "../../task/images/dockerfile";
 import { type ImageSource, lookUpImages, nameOfSource } from "../../task/images/lookup/image-sources";
 import { ImageCatalog } from "../../task/images/lookup/image-catalog";
@@ -18,9 +18,9 @@ import { IMAGE_VOLUMES, Volumes } from "../../task/volumes/volumes";
 import { DataRecord, programMounts, volumeNameOf } from "./data-record";
 import {
   becauseOf,
-  type Obstacle,
-  placeObstacle,
-  replicaObstacle,
+  type Blocker,
+  placementBlocker,
+  replicaBlocker,
   storeFolder,
   storeMount,
   storeRules,
@@ -54,18 +54,18 @@ export function withImageVolumes(
   const idle = unmounted.filter((path) => isIdle(use, path));
   const open = unmounted.filter((path) => !idle.includes(path));
   const isOnlyCache = !task.keepImageVolumes && open.every((path) => isCache(use, path));
-  const obstacle = obstacleOf(task, given, isOnlyCache);
-  if (obstacle !== undefined && !isOnlyCache) throw refusal(scope, task, use, open, obstacle);
-  if (obstacle !== undefined && open.length > 0)
+  const blocker = blockerOf(task, given, isOnlyCache);
+  if (blocker !== undefined && !isOnlyCache) throw dataLossRefusal(scope, task, use, open, blocker);
+  if (blocker !== undefined && open.length > 0)
     Annotations.of(scope).addInfo(
-      `Redis counts as a cache that starts empty, because ${obstacle.cause}; to confirm that, set keepImageVolumes to false`,
+      `Redis counts as a cache that starts empty, because ${blocker.cause}; to confirm that, set keepImageVolumes to false`,
     );
   if (task.isPlainMesos) {
     if (isUnknown(use)) refuseUnknownImage(scope, task, use);
     return task;
   }
   const store =
-    obstacle === undefined && (task.keepImageVolumes || open.length > 0) ? storeOf(scope, task) : undefined;
+    blocker === undefined && (task.keepImageVolumes || open.length > 0) ? storeOf(scope, task) : undefined;
   const unkept =
     store === undefined ? unmounted : [...idle, ...known.filter((path) => isInVolume(task, path))];
   const imagePaths = known.filter((path) => !unkept.includes(path));
@@ -83,7 +83,7 @@ export function withImageVolumes(
 
 function sourceOf({ cluster, image }: MesosTaskProps): ImageSource {
   const folder = ImageFolder.of(image);
-  const dockerfile = folder && Launcher.of(cluster).folderImages?.dockerfileOf(folder);
+  const dockerfile = folder && TaskRegistry.of(cluster).folderImages?.dockerfileOf(folder);
   return folder ? readDockerfile(dockerfile ?? "", folder.options) : image;
 }
 
@@ -125,11 +125,11 @@ function otherPathsOf({ tmpfs = [], files = {} }: CompleteTask): string[] {
   return [...tmpfs.map(({ path }) => path), ...Object.keys(files)];
 }
 
-function obstacleOf(
+function blockerOf(
   task: CompleteTask,
   { updateStrategy }: MesosTaskProps,
   isOnlyCache: boolean,
-): Obstacle | undefined {
+): Blocker | undefined {
   if (task.isPlainMesos) return { cause: "a plain Mesos has no volumes" };
   const volumes = Volumes.ofCreated(task.cluster);
   if (volumes === undefined)
@@ -144,23 +144,23 @@ function obstacleOf(
   // All replicas would have to share one agent.
   if (isOnlyCache && task.replicas > 1) return { cause: "it has several replicas" };
   return (
-    replicaObstacle({ ...task, updateStrategy }) ??
-    placeObstacle(task, place, `mount a volume there, or ${advice},`)
+    replicaBlocker({ ...task, updateStrategy }) ??
+    placementBlocker(task, place, `mount a volume there, or ${advice},`)
   );
 }
 
-function refusal(
+function dataLossRefusal(
   scope: Construct,
   task: CompleteTask,
   { isJob }: ImageUse,
   paths: readonly string[],
-  obstacle: Obstacle,
+  blocker: Blocker,
 ): ValidationError {
   return new ValidationError(
     scope,
     task.keepImageVolumes
-      ? `'keepImageVolumes' must be possible, got true; it is not, ${becauseOf(obstacle)}`
-      : `'volumes' must keep the image's VOLUME ${paths.join(", ")}, got no mount there; each ${isJob ? "run" : "restart"} would lose its data, ${becauseOf(obstacle)}`,
+      ? `'keepImageVolumes' must be possible, got true; it is not, ${becauseOf(blocker)}`
+      : `'volumes' must keep the image's VOLUME ${paths.join(", ")}, got no mount there; each ${isJob ? "run" : "restart"} would lose its data, ${becauseOf(blocker)}`,
     task.keepImageVolumes ? "keepImageVolumes" : "volumes",
   );
 }
@@ -196,7 +196,7 @@ function record(
   image: Pick<ServiceData, "isJob" | "imagePaths" | "isUnread" | "declined">,
   program: DatabaseImage,
 ): void {
-  const { services } = DataRecord.of(Launcher.of(task.cluster));
+  const { services } = DataRecord.of(TaskRegistry.of(task.cluster));
   const key = storeFolder(task.taskName);
   const store = mount && {
     path: "",

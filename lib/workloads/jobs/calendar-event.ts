@@ -111,13 +111,13 @@ function matching(part: string, field: Field): number[] {
   if (part === "*") return all;
   const items = part.split(",").map((item) => itemNumbers(item, field));
   return all.filter((number) =>
-    items.some(([first = NaN, end, step]) => {
+    items.some(([first = NaN, end, increment]) => {
       // An increment without an end goes on to the end of the month, year or calendar.
-      const last = end ?? (step === undefined ? first : field === FIELDS.dayFromEnd ? least : most);
+      const last = end ?? (increment === undefined ? first : field === FIELDS.dayFromEnd ? least : most);
       return (
         Math.min(first, last) <= number &&
         number <= Math.max(first, last) &&
-        (number - first) % (step ?? 1) === 0
+        (number - first) % (increment ?? 1) === 0
       );
     }),
   );
@@ -152,9 +152,10 @@ function itemFault(item: string, field: Field): ScheduleFault | undefined {
       fix: `replace "${item}" with "${least}${item.slice(1)}"`,
     };
   }
-  const [first = NaN, end, step] = itemNumbers(item, field);
+  const [first = NaN, end, increment] = itemNumbers(item, field);
   // systemd ends a range at its last increment
-  const last = end === undefined || !step || end < first ? (end ?? first) : end - ((end - first) % step);
+  const last =
+    end === undefined || !increment || end < first ? (end ?? first) : end - ((end - first) % increment);
   if (![first, last].every((one) => one >= least && one < most + 1)) {
     return { rule: `have ${name} from ${least} to ${most}`, fix: RANGE_FIXES.get(field) ?? TIME_FIX };
   }
@@ -164,14 +165,14 @@ function itemFault(item: string, field: Field): ScheduleFault | undefined {
       fix: `replace "${item}" with "${range(first, most, String)},${range(least, last, String)}"`,
     };
   }
-  if (field === FIELDS.second && end !== undefined && first + (step ?? 1) > end) {
+  if (field === FIELDS.second && end !== undefined && first + (increment ?? 1) > end) {
     return {
       rule: "have ranges of seconds with more than one time",
       fix: `replace "${item}" with "${first}"`,
     };
   }
-  const second = first + (step ?? 0) * (field === FIELDS.dayFromEnd ? -1 : 1);
-  if (step !== 0 && (end !== undefined || (second >= least && second < most + 1))) return undefined;
+  const second = first + (increment ?? 0) * (field === FIELDS.dayFromEnd ? -1 : 1);
+  if (increment !== 0 && (end !== undefined || (second >= least && second < most + 1))) return undefined;
   return {
     rule: `have steps that stay within the ${name} from ${least} to ${most}`,
     fix: `replace "${item}" with "${first}", or take a smaller step`,

@@ -73,10 +73,11 @@ function numbersOf(text: string, field: Field): number[] | undefined {
     const end = to === undefined ? (all || every ? most : first) : valueOf(to);
     // as in "Fri-Sun"
     const last = field === WEEKDAY && end === 0 && first > 0 ? most : end;
-    const step = Number(every ?? 1);
+    const increment = Number(every ?? 1);
     // cron would run "*/90" every hour
-    if (!(least <= first && first <= last && last <= most && step > 0 && step <= most + 1)) return undefined;
-    for (let number = first; number <= last; number += step) numbers.add(number);
+    if (!(least <= first && first <= last && last <= most && increment > 0 && increment <= most + 1))
+      return undefined;
+    for (let number = first; number <= last; number += increment) numbers.add(number);
   }
   return [...numbers].sort((one, other) => one - other);
 }

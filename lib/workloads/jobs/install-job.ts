@@ -6,18 +6,18 @@ import { ApplicationUpdate } from "../../deployment/application-update";
 import {
   generationTrigger,
   installOnLaunchers,
-  KEEP_GENERATION,
+  PRESERVE_GENERATION,
   type Uploads,
 } from "../../deployment/installation";
 import { launcherTriggers, onMasters } from "../../deployment/launcher-access";
-import { localStep, stepAccess } from "../../ssh/provisioner";
+import { localProvisioner, provisionerAccess } from "../../ssh/provisioner";
 import { markedSpec, withLazyTexts } from "../../task/definition/spec-record";
 import { mountedUploads } from "../../task/volumes/uploads/upload-users";
 import type { VolumeHost } from "../../task/volumes/volume-host";
 import type { JobSpec } from "./job-spec";
 import { connectTask, declareTask, updateTask, versionTriggers } from "../../deployment/task-registration";
-import { Launcher } from "../../deployment/launcher";
-import { keepPath } from "../../private/rename-guard";
+import { TaskRegistry } from "../../deployment/task-registry";
+import { preservePath } from "../../private/rename-guard";
 
 type Backup = { readonly agent: VolumeHost; readonly folder: string };
 
@@ -38,36 +38,36 @@ export function installJob(
 ): (spec: TaskSpec) => void {
   const { task, runOnDeploy } = job;
   const name = task.taskName;
-  const launcher = Launcher.of(task.cluster);
+  const registry = TaskRegistry.of(task.cluster);
   // An application keeps its own path.
-  if (ApplicationUpdate.of(scope) === undefined) keepPath(scope, [`job ${name}`]);
+  if (ApplicationUpdate.of(scope) === undefined) preservePath(scope, [`job ${name}`]);
   const version = new NullResource(scope, "Version", {
     triggers: { ...versionTriggers(scope, task, spec), ...generationTrigger() },
-    lifecycle: KEEP_GENERATION,
+    lifecycle: PRESERVE_GENERATION,
   });
   const texts = () => ({ secrets: task.secrets, archive: task.archive, spec });
   const installation = () =>
-    installOnLaunchers(scope, launcher, name, texts(), (input) =>
-      localStep(scope, "install-job", { ...input, generation: GENERATION }),
+    installOnLaunchers(scope, registry, name, texts(), (input) =>
+      localProvisioner(scope, "install-job", { ...input, generation: GENERATION }),
     );
   const installed = new NullResource(scope, "Resource", {
     triggers: {
       version: version.id,
       generation: version.getStringAttribute("triggers.generation"),
-      ...launcherTriggers(launcher),
+      ...launcherTriggers(registry),
     },
     dependsOn: [...declareTask(scope, task, runOnDeploy), ...(backup ? [backup.agent.offered] : [])],
     provisioners: installation(),
   });
   const json = () => markedSpec(withLazyTexts(scope, spec)).json;
   withMetadata(installed, () => ({
-    installs: { name, isJob: true, spec: json(), amendment: launcher.amendments.of(name) },
+    installs: { name, isJob: true, spec: json(), amendment: registry.amendments.of(name) },
     backsUp: backup?.folder,
   }));
   const run = runOnDeploy ? createRun(scope, job, version, installed) : installed;
   connectTask(scope, task, spec, { installed, version, done: run });
-  if (runOnDeploy) ApplicationUpdate.of(scope)?.addStep(run);
-  if (!runOnDeploy) launcher.folderImages?.order(task.image, installed, "jobs");
+  if (runOnDeploy) ApplicationUpdate.of(scope)?.addResource(run);
+  if (!runOnDeploy) registry.folderImages?.order(task.image, installed, "jobs");
   if (backup) createCheck(scope, job, texts(), version, backup.agent);
   return (changed) => {
     spec = changed;
@@ -84,18 +84,18 @@ function createCheck(
   version: NullResource,
   agent: VolumeHost,
 ): void {
-  const [name, launcher] = [task.taskName, Launcher.of(task.cluster)];
+  const [name, registry] = [task.taskName, TaskRegistry.of(task.cluster)];
   const check = new NullResource(scope, "Check", {
     triggers: { version: version.id, generation: version.getStringAttribute("triggers.generation") },
-    provisioners: installOnLaunchers(scope, launcher, name, texts, (input) =>
-      localStep(scope, "check-backup", {
+    provisioners: installOnLaunchers(scope, registry, name, texts, (input) =>
+      localProvisioner(scope, "check-backup", {
         ...input,
         generation: GENERATION,
-        agent: stepAccess(launcher.ssh, [agent.machine]),
+        agent: provisionerAccess(registry.ssh, [agent.machine]),
       }),
     ),
   });
-  launcher.startOrder.all.hold(withMetadata(check, () => ({ checks: name })));
+  registry.startOrder.all.addDependent(withMetadata(check, () => ({ checks: name })));
 }
 
 function createRun(
@@ -104,10 +104,10 @@ function createRun(
   version: NullResource,
   installed: NullResource,
 ): NullResource {
-  const launcher = Launcher.of(task.cluster);
+  const registry = TaskRegistry.of(task.cluster);
   const input = {
-    ...onMasters(launcher),
-    ...launcher.release.inputFor(task.taskName),
+    ...onMasters(registry),
+    ...registry.release.inputFor(task.taskName),
     name: task.taskName,
     uploads: mountedUploads(task),
   };
@@ -115,7 +115,9 @@ function createRun(
   const run = new NullResource(scope, "Run", {
     triggers: { version: version.id },
     dependsOn: [installed],
-    provisioners: [localStep(scope, "run-job", () => ({ ...input, application: whole?.stepOf(task) }))],
+    provisioners: [
+      localProvisioner(scope, "run-job", () => ({ ...input, application: whole?.inputFor(task) })),
+    ],
   });
   return withMetadata(run, () => ({ runs: task.taskName }));
 }

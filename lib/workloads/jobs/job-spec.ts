@@ -6,7 +6,7 @@ import { commonSpec } from "../../task/definition/render-spec";
 import { withMounts } from "../../task/definition/mount-info";
 import { wholeNumber } from "../../task/properties/number-checks";
 import { type CompleteTask, DEFAULT_START_TIMEOUT_SEC } from "../../task/properties/task-rules";
-import { taskSpec } from "../../task/properties/resolve-task";
+import { resolveTask } from "../../task/properties/resolve-task";
 import { validateTaskName } from "../../task/properties/text-checks";
 import type { MesosJobProps } from "./mesos-job-props";
 import { validateSchedule } from "./schedule-checks";
@@ -35,7 +35,7 @@ const OWN: PropertyKinds<MesosJobProps> = {
 /**
  * Checks the props of a job and applies their defaults.
  *
- * @param amend as for `taskSpec`
+ * @param amend as for `resolveTask`
  */
 export function jobSpec(
   scope: Construct,
@@ -52,7 +52,7 @@ export function jobSpec(
   wholeNumber(1, 86400)(scope, "startTimeoutSec", startTimeoutSec);
   const task = withMounts(
     scope,
-    taskSpec(scope, { ...props, taskName: jobName, fixedAddress: false }, amend),
+    resolveTask(scope, { ...props, taskName: jobName, fixedAddress: false }, amend),
   );
   if (task.links.some(({ restartAfter }) => restartAfter)) {
     throw new PropertyError(

@@ -3,7 +3,7 @@ import { Construct } from "constructs";
 import { checkedProps } from "../../private/checked-props";
 import { allowTo } from "../../deployment/connections";
 import { withOwnNames } from "../../task/properties/environment-rules";
-import { Launcher } from "../../deployment/launcher";
+import { TaskRegistry } from "../../deployment/task-registry";
 import { withImageVolumes } from "../image-volumes/task-store";
 import { addEnvironment, addSecret } from "../../task/properties/added-variables";
 import type { CompleteTask } from "../../task/properties/task-rules";
@@ -32,7 +32,7 @@ export class MesosJob extends Construct {
     );
     warnOfLittleMemory(this, job.task);
     const spec = () => {
-      const task = Launcher.of(props.cluster).followed.withVersions(this, job.task);
+      const task = TaskRegistry.of(props.cluster).followed.withVersions(this, job.task);
       return withSecretHashes(this, task, specOfJob({ ...job, task }));
     };
     const redefine = installJob(this, job, spec());

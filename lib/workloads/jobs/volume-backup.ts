@@ -6,7 +6,7 @@ import { type PropertyKinds, refuseUnknown, validateKinds } from "../../private/
 import type { IMesosCluster } from "../i-mesos-cluster";
 import { requireOwnName } from "../../private/environments";
 import { withOwnNames } from "../../task/properties/environment-rules";
-import { Launcher } from "../../deployment/launcher";
+import { TaskRegistry } from "../../deployment/task-registry";
 import { repositoryFolder } from "../../contracts/backup-job";
 import { wholeNumber } from "../../task/properties/number-checks";
 import { Protection } from "../../task/properties/protection-options";
@@ -87,7 +87,7 @@ export class VolumeBackup extends Construct {
     const jobName = props.jobName ?? `backup-${volume.volumeName}`;
     const own = withOwnNames(this, { ...shared, cluster: cluster as IMesosCluster, jobName });
     this.jobName = own.jobName;
-    const backups = agent.allowBackups(volume, Launcher.of(own.cluster).shared.mirror);
+    const backups = agent.allowBackups(volume, TaskRegistry.of(own.cluster).shared.mirror);
     const job = jobSpec(this, {
       ...own,
       image: "none",
@@ -113,7 +113,7 @@ export class VolumeBackup extends Construct {
     requireDueBackup(this, props.schedule, job.schedule);
     const spec = withSecretHashes(this, job.task, specOfJob(job));
     installJob(this, job, { ...spec, image: undefined, agentResource: backups.resource }, { agent, folder });
-    Launcher.of(cluster as IMesosCluster).policies.setOrigin(this.jobName, { place: "the VolumeBackup" });
+    TaskRegistry.of(cluster as IMesosCluster).policies.setOrigin(this.jobName, { place: "the VolumeBackup" });
   }
 }
 

@@ -13,7 +13,7 @@ export function policyDocument(statements: readonly TaskRoleStatement[]): string
     NotResource: statement.notResources,
     Condition: statement.conditions,
   }));
-  return definitionText({ Version: "2012-10-17", Statement }, { keepsTypes: true });
+  return definitionText({ Version: "2012-10-17", Statement }, { preservesTypes: true });
 }
 
 /** A trust policy that lets one other role assume a role. */

@@ -10,7 +10,7 @@ import { followProvider } from "../../private/aws-provider";
 import { tags } from "../../private/tags";
 import { checkedProps, checkedText } from "../../private/checked-props";
 import { terraformLiteral } from "../../private/terraform-literal";
-import { Launcher } from "../../deployment/launcher";
+import { TaskRegistry } from "../../deployment/task-registry";
 import { Preparations, waitFor } from "../../deployment/preparations";
 import type { IMesosCluster } from "../i-mesos-cluster";
 import type { ITaskRole } from "../../task/properties/i-task-role";
@@ -19,7 +19,7 @@ import { validateRoleArn, validateRoleProps, validateStatement } from "./iam-che
 import { policyDocument, trustDocument } from "./policy-document";
 import type { TaskRoleStatement } from "./policy-statement";
 import type { TaskRoleProps } from "./task-role-props";
-import { keepPath } from "../../private/rename-guard";
+import { preservePath } from "../../private/rename-guard";
 
 /**
  * An IAM role for the `role` of tasks, jobs and backups. Only the cluster's masters may assume it. AWS SDKs in those tasks find its
@@ -66,7 +66,7 @@ export class TaskRole extends Construct implements ITaskRole {
     this._props = props;
     const { cluster, provider, roleName, description, managedPolicyArns = {}, statements = [] } = props;
     followProvider(this, cluster);
-    keepPath(this, () => [`role ${roleName ?? this.#purpose()}`]);
+    preservePath(this, () => [`role ${roleName ?? this.#purpose()}`]);
     const role = new AwsRole(this, "Resource", {
       provider,
       name: roleName,
@@ -247,7 +247,7 @@ export class TaskRole extends Construct implements ITaskRole {
     this.#users.add(task);
     // cdktf deploys the stack of the role first, because the task refers to its ARN.
     if (TerraformStack.of(task) !== TerraformStack.of(this)) return;
-    for (const user of users) this.#rights.hold(user);
+    for (const user of users) this.#rights.addDependent(user);
   }
 
   /** A role without a name is recognized by its tasks and its rights. */
@@ -286,7 +286,7 @@ class ImportedRole extends Construct implements ITaskRole {
  * @throws ValidationError if they have none
  */
 function masterRoleOf(scope: Construct, cluster: IMesosCluster): string {
-  const { masterRoleArn } = Launcher.of(cluster);
+  const { masterRoleArn } = TaskRegistry.of(cluster);
   if (masterRoleArn !== undefined) return masterRoleArn;
   throw new ValidationError(
     scope,

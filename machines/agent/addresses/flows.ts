@@ -4,17 +4,17 @@ import type { ServiceAddress } from "../../runtime/feed/network-tables";
 import { isInReplicaRange, REPLICA_RANGE } from "./replica-addresses";
 import type { Services } from "./rules";
 
-type Words = readonly [string, ...string[]];
+type CommandLine = readonly [string, ...string[]];
 
 /** The command that lists the flows to these services. conntrack takes only one range. */
-export function listFlows(services: Services): Words {
-  const list: Words = ["conntrack", "--dump", "--family", "ipv4", "--orig-dst"];
+export function listFlows(services: Services): CommandLine {
+  const list: CommandLine = ["conntrack", "--dump", "--family", "ipv4", "--orig-dst"];
   if (![...services.keys()].some(isInReplicaRange)) return [...list, ADDRESS_RANGE];
   return ["sh", "-c", `"$@" ${ADDRESS_RANGE} && exec "$@" ${REPLICA_RANGE}`, "sh", ...list];
 }
 
 /** Ends the sockets that a filter on standard input selects. Those that the replica has closed may have unread data, and stay. */
-export const END_SOCKETS: Words = [
+export const END_SOCKETS: CommandLine = [
   "ss",
   "--kill",
   "--tcp",
@@ -32,7 +32,7 @@ const FLOW =
   /^(tcp|udp) +\d+ \d+ (?:(ESTABLISHED|SYN_SENT) )?src=\S+ dst=(\S+) sport=(\d+) dport=(\d+) .*?src=(\S+)/gm;
 
 /** The replicas with which an open connection of TCP may stay, or any other flow. */
-function keptBy(service: ServiceAddress | undefined, isOpen: boolean): readonly string[] {
+function allowedReplicas(service: ServiceAddress | undefined, isOpen: boolean): readonly string[] {
   const { targets = [], draining = [], stopping = [] } = service ?? {};
   return [...targets, ...draining, ...(isOpen ? stopping : [])];
 }
@@ -41,8 +41,8 @@ function keptBy(service: ServiceAddress | undefined, isOpen: boolean): readonly 
 export function endsFlows(before: Services, after: Services, kind: "any" | "open"): boolean {
   return [...after].some(([name, service]) => {
     if (service === before.get(name)) return false;
-    const kept = new Set(keptBy(service, kind === "open"));
-    return keptBy(before.get(name), kind === "open").some((replica) => !kept.has(replica));
+    const allowed = new Set(allowedReplicas(service, kind === "open"));
+    return allowedReplicas(before.get(name), kind === "open").some((replica) => !allowed.has(replica));
   });
 }
 
@@ -50,7 +50,7 @@ export interface StaleFlows {
   /** For `END_SOCKETS`. A client that only waits for an answer would never notice that its replica's machine is gone. */
   readonly filters: readonly string[];
   /** The commands that make the kernel forget them. A datagram, or a connection that is not open yet, then gets another replica. */
-  readonly deletions: readonly Words[];
+  readonly deletions: readonly CommandLine[];
   /** Whether a connection stays only for the grace period of its replica. */
   readonly lingers: boolean;
 }
@@ -59,21 +59,21 @@ export interface StaleFlows {
 export function staleFlows(listing: string, services: Services): StaleFlows {
   if (!listing.includes("src=")) return { filters: [], deletions: [], lingers: false };
   const byAddress = new Map([...services.values()].map((one) => [one.address, one]));
-  const isKept = new Map<string, boolean>();
+  const isAllowed = new Map<string, boolean>();
   const sockets: string[] = [];
   let lingers = false;
   for (const [, protocol, state, address = "", ownPort, port, replica = ""] of listing.matchAll(FLOW)) {
     const [service, isOpen] = [byAddress.get(address), state === "ESTABLISHED"];
     if (service === undefined) continue;
     const options = `--proto ${protocol} --orig-dst ${address} --reply-src ${replica}${state ? ` --state ${state}` : ""}`;
-    if (!isKept.has(options)) isKept.set(options, keptBy(service, isOpen).includes(replica));
+    if (!isAllowed.has(options)) isAllowed.set(options, allowedReplicas(service, isOpen).includes(replica));
     if (isOpen && service.stopping?.includes(replica)) lingers = true;
-    if (isOpen && !isKept.get(options)) sockets.push(`( dst ${address}:${port} and sport = :${ownPort} )`);
+    if (isOpen && !isAllowed.get(options)) sockets.push(`( dst ${address}:${port} and sport = :${ownPort} )`);
   }
   const filters: string[] = [];
   // `ss` reads lines of at most 1,023 characters.
   while (sockets.length > 0) filters.push(`${sockets.splice(-SOCKETS_PER_FILTER).join(" or\n")}\n`);
-  const stale = [...isKept].filter(([, kept]) => !kept);
+  const stale = [...isAllowed].filter(([, allowed]) => !allowed);
   return {
     filters,
     lingers,

@@ -6,7 +6,7 @@ import { isCutOff, newestFirst, type StoredBackup } from "../../protocol/backup-
  *
  * @param now in milliseconds since 1970
  */
-export function expired<T extends StoredBackup>(own: readonly T[], keep: number, now: number): T[] {
+export function expired<T extends StoredBackup>(own: readonly T[], retainCount: number, now: number): T[] {
   const whole = own.filter((one) => one.bytes !== undefined && !isCutOff(one));
-  return [...own.filter(isCutOff), ...newestFirst(whole, now).slice(keep)];
+  return [...own.filter(isCutOff), ...newestFirst(whole, now).slice(retainCount)];
 }

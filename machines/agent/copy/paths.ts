@@ -23,7 +23,7 @@ export function joined(...paths: string[]): string {
   return paths.filter((path) => path !== "").join("/");
 }
 
-export function nameOf(path: string): string {
+export function lastComponent(path: string): string {
   return path.slice(path.lastIndexOf("/") + 1);
 }
 
@@ -51,7 +51,7 @@ export function meansFolder(path: string): boolean {
 
 /** The `name` of the source at a typed path. */
 export function sourceName(path: string): string {
-  return nameOf(path.replace(/\/+$/, "")).replace(/^\.\.?$/, "");
+  return lastComponent(path.replace(/\/+$/, "")).replace(/^\.\.?$/, "");
 }
 
 /**

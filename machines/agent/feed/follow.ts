@@ -21,16 +21,16 @@ interface Reporters {
 /**
  * Keeps followers up to date for as long as the program runs.
  *
- * @param keptFile a file in `/run` that caches the tables over a restart of the program
+ * @param cacheFile a file in `/run` that caches the tables over a restart of the program
  */
 export function followFeed(
   machine: Machine,
   topic: Topic,
   starts: readonly StartFollower[],
-  keptFile?: string,
+  cacheFile?: string,
   reporters: Reporters = {},
 ): void {
-  const received = new Received(machine, keptFile);
+  const received = new Received(machine, cacheFile);
   const applier = new Applier(machine, starts, received.tables);
   void new Subscription(machine, topic, received, applier, reporters).run();
 }

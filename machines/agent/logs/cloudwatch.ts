@@ -2,7 +2,7 @@ import type { Aws } from "../../runtime/aws/aws";
 import { parseJson } from "../../runtime/model/definition";
 import type { Batch } from "./log-batches";
 
-interface Answer {
+interface CloudWatchResponse {
   readonly __type?: string;
   readonly message?: string;
   readonly Message?: string;
@@ -16,14 +16,17 @@ interface Answer {
  * @throws Error if it may succeed later
  */
 export async function putBatch(aws: Aws, logGroupName: string, batch: Batch): Promise<string | undefined> {
-  const put = () => ask(aws, "PutLogEvents", { logGroupName, ...batch });
-  let answer = await put();
-  if (answer.error?.includes("ResourceNotFoundException")) {
-    const { error } = await ask(aws, "CreateLogStream", { logGroupName, logStreamName: batch.logStreamName });
+  const put = () => callCloudWatch(aws, "PutLogEvents", { logGroupName, ...batch });
+  let response = await put();
+  if (response.error?.includes("ResourceNotFoundException")) {
+    const { error } = await callCloudWatch(aws, "CreateLogStream", {
+      logGroupName,
+      logStreamName: batch.logStreamName,
+    });
     if (error !== undefined) throw new Error(error);
-    answer = await put();
+    response = await put();
   }
-  const { error, rejected } = answer;
+  const { error, rejected } = response;
   if (error === undefined)
     return (
       rejected && `CloudWatch has dropped lines that are too old or too new: ${JSON.stringify(rejected)}`
@@ -32,16 +35,16 @@ export async function putBatch(aws: Aws, logGroupName: string, batch: Batch): Pr
   return `CloudWatch has refused a batch of ${batch.logEvents.length} lines, which is left out: ${error}`;
 }
 
-async function ask(
+async function callCloudWatch(
   aws: Aws,
   action: string,
   request: object,
 ): Promise<{ error?: string; rejected?: object }> {
   const headers = { "content-type": "application/x-amz-json-1.1", "x-amz-target": `Logs_20140328.${action}` };
   const { ok, text } = await aws.call("logs", headers, JSON.stringify(request));
-  const answer = parseJson<Answer>(text) ?? {};
-  if (ok) return { rejected: answer.rejectedLogEventsInfo };
-  const error = [answer.__type, answer.message ?? answer.Message].filter(Boolean).join(": ") || text;
+  const response = parseJson<CloudWatchResponse>(text) ?? {};
+  if (ok) return { rejected: response.rejectedLogEventsInfo };
+  const error = [response.__type, response.message ?? response.Message].filter(Boolean).join(": ") || text;
   // After its first line, an error about a wrong signature repeats the request, with the session token.
   return { error: error.split("\n")[0] };
 }

@@ -60,7 +60,7 @@ export class OutputFinder {
     this.depths.clear();
     walk(this.top, 0);
     const latest = times.sort((a, b) => b.time - a.time).slice(0, MOST_WATCHES);
-    this.watches.keepOnly(new Set(latest.map(({ folder }) => folder)));
+    this.watches.retainOnly(new Set(latest.map(({ folder }) => folder)));
     for (const { folder } of latest) if (!this.watches.has(folder)) this.changed.add(folder);
   }
 

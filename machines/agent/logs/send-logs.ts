@@ -42,13 +42,13 @@ export async function sendLogs(machine: SendingMachine, pauses: Pauses): Promise
     if (cursor === undefined) retries.say(problem);
     else {
       // The cursor is written before the lines are sent, and renamed after that. So a full disk cannot have them sent again and again.
-      const note: Step = async () => {
+      const note: Attempt = async () => {
         disk.write(`${file}.new`, `${cursor}\n`, 0o644);
         disk.sync(`${file}.new`);
         return undefined;
       };
       const puts = logBatches(entries).map((batch) => () => putBatch(aws, group, batch));
-      for (const step of [note, ...puts]) if (!(await retries.insist(step))) return;
+      for (const attempt of [note, ...puts]) if (!(await retries.insist(attempt))) return;
       disk.rename(`${file}.new`, file);
     }
     if (hasMore) continue;
@@ -58,7 +58,7 @@ export async function sendLogs(machine: SendingMachine, pauses: Pauses): Promise
 }
 
 /** Resolves with a warning, if it has one. */
-type Step = () => Promise<string | undefined>;
+type Attempt = () => Promise<string | undefined>;
 
 class Retries {
   private said = "";
@@ -75,10 +75,10 @@ class Retries {
   }
 
   /** Repeats an attempt until it succeeds, after longer and longer pauses. While the unit stops, the first failure returns false. */
-  public async insist(step: Step): Promise<boolean> {
+  public async insist(attempt: Attempt): Promise<boolean> {
     for (let pauseSec = 1; ; pauseSec = Math.min(2 * pauseSec, LONGEST_PAUSE_SEC)) {
       try {
-        const warning = await step();
+        const warning = await attempt();
         if (pauseSec > 1) this.machine.log("sending again");
         this.say(warning);
         return true;

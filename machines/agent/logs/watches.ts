@@ -27,7 +27,7 @@ export class Watches {
     }
   }
 
-  public keepOnly(folders: ReadonlySet<string>): void {
+  public retainOnly(folders: ReadonlySet<string>): void {
     for (const folder of this.ends.keys()) if (!folders.has(folder)) this.remove(folder);
   }
 

@@ -10,7 +10,7 @@ import { taskSamples } from "./task-samples";
 /** Tasks may ask without a password. So that they cannot keep Mesos busy, an answer is used for this long. */
 const FRESH_SEC = 5;
 /** The time for Mesos and Weave, which are all queried at once. The shortest timeout of a node exporter is 5 seconds. */
-const ANSWER_SEC = 4;
+const RESPONSE_SEC = 4;
 /** The time for a script, which may hang on a broken disk. */
 const SCRIPT_SEC = 8;
 
@@ -39,49 +39,53 @@ export function metricsPages(machine: MetricsMachine): Map<string, () => Promise
 
 function agentSources(machine: MetricsMachine): Promise<string[]>[] {
   const labels = `agent="${machine.address}"`;
-  const ask = (path: string) => askMesos(machine, `${machine.address}:${MESOS_AGENT_PORT}`, path);
+  const query = (path: string) => queryMesos(machine, `${machine.address}:${MESOS_AGENT_PORT}`, path);
   const cgroup = async (name: string) => machine.files.read(`${machine.root}/sys/fs/cgroup/mesos/${name}`);
   return [
-    ask("/metrics/snapshot").then((text) => mesosSamples(labels, parseJson(text))),
-    Promise.all([ask("/state"), ask("/monitor/statistics")]).then(([state, usages]) =>
+    query("/metrics/snapshot").then((text) => mesosSamples(labels, parseJson(text))),
+    Promise.all([query("/state"), query("/monitor/statistics")]).then(([state, usages]) =>
       taskSamples(labels, parseJson(state), parseJson(usages)),
     ),
     Promise.all([cgroup("memory.max"), cgroup("memory.stat")]).then((texts) =>
       memorySamples(labels, ...texts),
     ),
-    askWeave(machine).then((report) => weaveSamples(labels, report)),
-    askScript(machine, "bin/volumes", ["metrics"]),
-    askScript(machine, "router/bin/router-status", ["metrics", machine.address]),
+    queryWeave(machine).then((report) => weaveSamples(labels, report)),
+    queryScript(machine, "bin/volumes", ["metrics"]),
+    queryScript(machine, "router/bin/router-status", ["metrics", machine.address]),
   ];
 }
 
 function masterSources(machine: MetricsMachine, master: string): Promise<string[]>[] {
-  const ask = (path: string) => askMesos(machine, `${master}:${MESOS_MASTER_PORT}`, path);
+  const query = (path: string) => queryMesos(machine, `${master}:${MESOS_MASTER_PORT}`, path);
   return [
-    ask("/metrics/snapshot").then((text) => mesosSamples(`master="${master}"`, parseJson(text))),
+    query("/metrics/snapshot").then((text) => mesosSamples(`master="${master}"`, parseJson(text))),
     // Only masters with jobs, or with services that may complete, have these files.
-    ask("/assets/cdktf-mesos-jobs").then((text) => text?.match(/^mesos_job_.*/gm) ?? []),
-    ask("/assets/cdktf-mesos-completions").then((text) => text?.match(/^mesos_service_.*/gm) ?? []),
+    query("/assets/cdktf-mesos-jobs").then((text) => text?.match(/^mesos_job_.*/gm) ?? []),
+    query("/assets/cdktf-mesos-completions").then((text) => text?.match(/^mesos_service_.*/gm) ?? []),
   ];
 }
 
-function askMesos(machine: MetricsMachine, endpoint: string, path: string): Promise<string | undefined> {
-  return within(machine, ANSWER_SEC, machine.mesos.read(endpoint, path));
+function queryMesos(machine: MetricsMachine, endpoint: string, path: string): Promise<string | undefined> {
+  return within(machine, RESPONSE_SEC, machine.mesos.read(endpoint, path));
 }
 
-async function askWeave({ web }: MetricsMachine): Promise<WeaveReport | undefined> {
+async function queryWeave({ web }: MetricsMachine): Promise<WeaveReport | undefined> {
   const url = "http://127.0.0.1:6784/report";
   const { ok, text } = await web({
     method: "GET",
     url,
     headers: { accept: "application/json" },
-    limitSec: ANSWER_SEC,
+    limitSec: RESPONSE_SEC,
   });
   return ok ? parseJson<WeaveReport>(text) : undefined;
 }
 
 /** Only agents with volumes, or with a router, have these scripts. */
-async function askScript(machine: MetricsMachine, name: string, args: readonly string[]): Promise<string[]> {
+async function queryScript(
+  machine: MetricsMachine,
+  name: string,
+  args: readonly string[],
+): Promise<string[]> {
   const script = `${machine.root}/opt/cdktf-mesos/${name}`;
   if (!machine.files.exists(script)) return [];
   const run = machine.processes.run("timeout", [String(SCRIPT_SEC), script, ...args]);

@@ -26,7 +26,7 @@ export const followNames: StartFollower = (machine, wake) => {
   machine.files.makeFolder(machine.root + NAMES_FOLDER, 0o755);
   const [agentServers, taskServers] = [new AgentServers(machine), new TaskServers(machine, wake)];
   const frameworks = new FrameworkHosts(machine, wake);
-  const fixedIn = keepFixed(machine);
+  const fixedIn = cacheFixedAddresses(machine);
   const offlineOf = remembering(offlineContainers);
   const hasOffline = remembering((all?: Policies) => [...(all?.values() ?? [])].some((one) => one.isOffline));
   /** The cluster that the files describe, and all from which they were last made without a failure. */
@@ -70,7 +70,7 @@ const offlineContainers = (agent: string, members?: Rows<Member>, policies?: Pol
     .map(({ container }) => container);
 
 /** Returns a function that gets the fixed addresses, as the same object until they change. Their file serves while the table is missing. */
-function keepFixed({ files, root }: Machine): (tables: Tables) => Fixed {
+function cacheFixedAddresses({ files, root }: Machine): (tables: Tables) => Fixed {
   const file = `${root}${NAMES_FOLDER}/fixed`;
   const lines = files.read(file)?.match(/.+/g) ?? [];
   let fixed: Fixed = new Map(lines.map((line) => line.split(" ") as [string, string]));
@@ -80,7 +80,7 @@ function keepFixed({ files, root }: Machine): (tables: Tables) => Fixed {
     const now = [...rows].map(([service, { address }]) => [service, address] as const);
     if (now.length === fixed.size && now.every(([service, address]) => fixed.get(service) === address))
       return fixed;
-    files.write(file, now.map((words) => `${words.join(" ")}\n`).join(""), 0o644);
+    files.write(file, now.map((fields) => `${fields.join(" ")}\n`).join(""), 0o644);
     fixed = new Map(now);
     return fixed;
   };

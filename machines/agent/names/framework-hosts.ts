@@ -20,10 +20,10 @@ export class FrameworkHosts {
   public follow(processes: Iterable<NamedProcess>): void {
     const hosts = new Set([...processes].map(({ host }) => host));
     this.wanted = [...hosts].filter((host) => !isAddress(host) && isDnsName(host.toLowerCase()));
-    if (!this.isFollowing) void this.keepResolving();
+    if (!this.isFollowing) void this.resolveRepeatedly();
   }
 
-  private async keepResolving(): Promise<void> {
+  private async resolveRepeatedly(): Promise<void> {
     this.isFollowing = true;
     while (this.wanted.length > 0) {
       const found = new Map<string, string[]>();

@@ -33,7 +33,7 @@ function mayHaveClients(listing: string, onlyBusy: boolean): boolean {
       kind: `${protocol} ${state}`,
       address,
       port,
-      isBusy: unread !== "0" || unsent !== "0" || mayAwaitAnswer(details),
+      isBusy: unread !== "0" || unsent !== "0" || mayAwaitResponse(details),
     }))
     .filter(({ address }) => !/^(127\.|\[::1\]|\[::ffff:127\.)/.test(address));
   const ports = new Set(sockets.filter(({ kind }) => kind === "tcp LISTEN").map(({ port }) => port));
@@ -46,8 +46,8 @@ function mayHaveClients(listing: string, onlyBusy: boolean): boolean {
 }
 
 /** Whether the client was the last to send data, or the task has just sent some. `ss` leaves out figures that are 0. */
-function mayAwaitAnswer(details: string): boolean {
+function mayAwaitResponse(details: string): boolean {
   const figure = (name: string): number => Number(new RegExp(` ${name}:(\\d+)`).exec(details)?.[1] ?? 0);
-  const hasAskedLast = figure("data_segs_out") === 0 || figure("lastrcv") < figure("lastsnd");
-  return figure("lastsnd") < QUIET_MS || (figure("data_segs_in") > 0 && hasAskedLast);
+  const hasClientSentLast = figure("data_segs_out") === 0 || figure("lastrcv") < figure("lastsnd");
+  return figure("lastsnd") < QUIET_MS || (figure("data_segs_in") > 0 && hasClientSentLast);
 }

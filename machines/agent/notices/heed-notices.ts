@@ -21,7 +21,7 @@ export async function heedNotices(machine: NoticesMachine): Promise<void> {
     await machine.clock.sleep(LOOK_SEC);
   machine.log(`AWS takes this machine away${notice ? `: ${notice}` : ""}`);
   await leaveCluster(machine);
-  if (await groupWaits()) await releaseGroup(machine, aws, group);
+  if (await groupWaits()) await completeLifecycleAction(machine, aws, group);
 }
 
 async function leaveCluster({ root, processes, log }: NoticesMachine): Promise<void> {
@@ -31,7 +31,7 @@ async function leaveCluster({ root, processes, log }: NoticesMachine): Promise<v
 }
 
 /** Gives the machine's addresses to other routers of Weave, and lets its scaling group continue. */
-async function releaseGroup(machine: NoticesMachine, aws: Aws, group: string): Promise<void> {
+async function completeLifecycleAction(machine: NoticesMachine, aws: Aws, group: string): Promise<void> {
   await machine.web({ method: "DELETE", url: "http://127.0.0.1:6784/peer", limitSec: 10 });
   const form = new URLSearchParams({
     Action: "CompleteLifecycleAction",

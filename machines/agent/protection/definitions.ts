@@ -11,8 +11,8 @@ const ABSENT_SEC = 900;
 const WEAVE_PEERS = `curl --fail --silent --noproxy '*' --max-time 5 --header 'Accept: application/json' http://127.0.0.1:6784/report |
   jq --raw-output '[.Router.Peers[]? | .Name, (.Connections[]?.Address | split(":")[0])] | unique[]'`;
 
-const wordsOf = (text = ""): string[] => text.match(/\S+/g) ?? [];
-const isMac = (word: string): boolean => /^([0-9a-f]{2}:){5}[0-9a-f]{2}$/.test(word);
+const tokensOf = (text = ""): string[] => text.match(/\S+/g) ?? [];
+const isMac = (token: string): boolean => /^([0-9a-f]{2}:){5}[0-9a-f]{2}$/.test(token);
 
 /** Looks the machines up, and returns the definitions. Undefined while Weave has no bridge. */
 export async function lookUpDefinitions(
@@ -30,7 +30,7 @@ export async function lookUpDefinitions(
     "255.255.255.255",
     ...agents,
     ...masters,
-    ...wordsOf(settings.WEAVE_PEERS),
+    ...tokensOf(settings.WEAVE_PEERS),
     ...lines,
     ...own,
     shared,
@@ -50,7 +50,7 @@ function withAbsent(machine: Machine, name: string, present: readonly string[], 
   const file = `${stateFolder(machine)}/${name}`;
   const now = Math.floor(machine.clock.now());
   const seen = new Map<string, number>();
-  for (const [item, time = now] of (machine.files.read(file) ?? "").split("\n").map(wordsOf))
+  for (const [item, time = now] of (machine.files.read(file) ?? "").split("\n").map(tokensOf))
     if (item !== undefined && now - Number(time) <= seconds) seen.set(item, Number(time));
   for (const item of present) seen.set(item, now);
   machine.files.write(file, [...seen].map(([item, time]) => `${item} ${time}\n`).join(""));

@@ -37,7 +37,7 @@ export function withProtection(others: readonly StartFollower[]): StartFollower[
 class Protection implements Follower {
   private readonly rulesOf = remembering(
     (members: Rows<Member>, policies: Policies, hasAddresses: boolean) => {
-      this.holdTasks(hasAddresses || isAnyProtected(policies));
+      this.suspendStarts(hasAddresses || isAnyProtected(policies));
       return ownRules(this.machine.address, members, policies);
     },
   );
@@ -70,14 +70,14 @@ class Protection implements Follower {
       }
     };
     await Promise.all(Array.from({ length: AT_ONCE }, loadNext));
-    await this.loaded.keepOnly(containers);
+    await this.loaded.retainOnly(containers);
     if (problems.length > 0) throw new Error(problems.sort().join("\n"));
   }
 
   public async withoutFeed(tables: Tables): Promise<Tables> {
     const now = this.machine.clock.elapsed();
     this.unfed = { since: now - this.unfed.at > FOLLOWS_SEC ? now : this.unfed.since, at: now };
-    if (now - this.unfed.since > FOLLOWS_SEC) this.holdTasks(false);
+    if (now - this.unfed.since > FOLLOWS_SEC) this.suspendStarts(false);
     return tables;
   }
 
@@ -88,7 +88,7 @@ class Protection implements Follower {
   }
 
   /** While the file `follows` exists, even tasks without protection wait for this program before they start. */
-  private holdTasks(isWanted: boolean): void {
+  private suspendStarts(isWanted: boolean): void {
     const { files } = this.machine;
     const file = `${stateFolder(this.machine)}/follows`;
     if (files.exists(file) === isWanted) return;
@@ -101,11 +101,11 @@ class Protection implements Follower {
     const lookUp = (): Promise<string | undefined> =>
       lookUpDefinitions(this.machine, [...(agents?.keys() ?? [])]);
     this.definitions = (await lookUp()) ?? this.definitions;
-    if (this.definitions !== undefined) void this.keepDefined((this.lookedUp = { agents }), lookUp);
+    if (this.definitions !== undefined) void this.reconcileDefinition((this.lookedUp = { agents }), lookUp);
   }
 
   /** It runs in the background, so that a slow Weave delays no change. */
-  private async keepDefined(own: object, lookUp: () => Promise<string | undefined>): Promise<void> {
+  private async reconcileDefinition(own: object, lookUp: () => Promise<string | undefined>): Promise<void> {
     const { clock } = this.machine;
     for (await clock.sleep(MACHINES_SEC); this.lookedUp === own; await clock.sleep(MACHINES_SEC)) {
       const definitions = (await lookUp()) ?? this.definitions;

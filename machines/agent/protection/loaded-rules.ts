@@ -79,7 +79,7 @@ export class LoadedRules {
   }
 
   /** Forgets all other containers. The rules in a network of their own have gone with it. */
-  public async keepOnly(containers: ReadonlySet<string>): Promise<void> {
+  public async retainOnly(containers: ReadonlySet<string>): Promise<void> {
     for (const [container, one] of this.loaded) {
       if (containers.has(container)) continue;
       this.loaded.delete(container);

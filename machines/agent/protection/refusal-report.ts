@@ -3,7 +3,7 @@ import { stateFolder } from "./container-rules";
 import { RECORDS } from "./rules";
 
 /** The pause between two readings, the time in which all containers are read, and how long an ended one stays, in seconds. */
-const [READ_SEC, ROUND_SEC, KEEP_SEC] = [2, 40, 60];
+const [READ_SEC, ROUND_SEC, RETAIN_SEC] = [2, 40, 60];
 /** How many new containers each reading adds to those that are due. */
 const NEW_READS = 3;
 const MOST_LINES = 300;
@@ -56,9 +56,9 @@ export class RefusalReport {
     while (this.watched.size + this.found.size > 0) {
       await clock.sleep(READ_SEC);
       const now = clock.elapsed();
-      const inTurn = [...this.watched].sort(([, a], [, b]) => a.readAt - b.readAt);
-      const due = inTurn.filter(([, { readAt }]) => now - readAt >= ROUND_SEC);
-      const fresh = inTurn.filter(([, { since }]) => now - since < ROUND_SEC).slice(0, NEW_READS);
+      const oldestFirst = [...this.watched].sort(([, a], [, b]) => a.readAt - b.readAt);
+      const due = oldestFirst.filter(([, { readAt }]) => now - readAt >= ROUND_SEC);
+      const fresh = oldestFirst.filter(([, { since }]) => now - since < ROUND_SEC).slice(0, NEW_READS);
       for (const [container, times] of [...fresh, ...due]) {
         times.readAt = now;
         const lines = await this.read(container);
@@ -71,7 +71,7 @@ export class RefusalReport {
 
   private write(now: number): void {
     for (const [container, { lines, at }] of this.found)
-      if (lines.length === 0 || (!this.watched.has(container) && now - at > KEEP_SEC))
+      if (lines.length === 0 || (!this.watched.has(container) && now - at > RETAIN_SEC))
         this.found.delete(container);
     const lines = [...this.found.values()].flatMap((one) => one.lines).slice(0, MOST_LINES);
     const text = lines.map((line) => `${line}\n`).join("");

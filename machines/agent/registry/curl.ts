@@ -1,5 +1,5 @@
 /** Sends an agent's requests with curl, which knows the machine's proxies and certificates. */
-import { type Answer, hostOf, type Request } from "../../../lib/contracts/registry-client";
+import { type RegistryResponse, hostOf, type Request } from "../../../lib/contracts/registry-client";
 
 /** Runs a program to its end. */
 export type Run = (
@@ -26,20 +26,20 @@ export class Curl {
     public onlyIpv4: boolean,
   ) {}
 
-  public send(request: Request): Answer {
-    let answer = this.sendOnce(request);
+  public send(request: Request): RegistryResponse {
+    let response = this.sendOnce(request);
     for (const pause of PAUSES_SEC) {
-      if (answer.status === 429) this.onlyIpv4 = true;
+      if (response.status === 429) this.onlyIpv4 = true;
       // This machine may have no IPv4.
-      else if (answer.problem !== undefined) this.onlyIpv4 = false;
-      else if (answer.status < 500) break;
+      else if (response.problem !== undefined) this.onlyIpv4 = false;
+      else if (response.status < 500) break;
       this.run(["sleep", `${pause}`]);
-      answer = this.sendOnce(request);
+      response = this.sendOnce(request);
     }
-    return answer;
+    return response;
   }
 
-  private sendOnce({ url, headers, isHead }: Request): Answer {
+  private sendOnce({ url, headers, isHead }: Request): RegistryResponse {
     const options = OPTIONS.split(" ").concat(isHead ? "--head" : [], this.onlyIpv4 ? "--ipv4" : []);
     // Logins go through the standard input, because other users can read arguments.
     const { status, stdout, stderr } = this.run(
@@ -51,14 +51,14 @@ export class Curl {
       return { status: 0, challenge: "", body: "", problem: `${hostOf(url)} does not answer: ${cause}` };
     }
     const end = stdout.lastIndexOf(MARK);
-    const [answer, last] = [lastAnswer(stdout.slice(0, end)), stdout.slice(end + MARK.length)];
-    const isOtherRegistry = answer.challenge !== "" && hostOf(last) !== hostOf(url);
-    return isOtherRegistry ? { ...answer, url: last } : answer;
+    const [response, last] = [lastResponse(stdout.slice(0, end)), stdout.slice(end + MARK.length)];
+    const isOtherRegistry = response.challenge !== "" && hostOf(last) !== hostOf(url);
+    return isOtherRegistry ? { ...response, url: last } : response;
   }
 }
 
 /** @param text a response with its headers, and with those of redirects and proxies before it */
-function lastAnswer(text: string): Answer {
+function lastResponse(text: string): RegistryResponse {
   const [heads = "", head = ""] = /^(HTTP\/.*?\r\n\r\n)+/s.exec(text) ?? [];
   return {
     status: Number(/^\S+ (\d+)/.exec(head)?.[1] ?? 0),

@@ -54,7 +54,7 @@ const isOldest = ({ type = "" }: Part): boolean => type.startsWith(`${DOCKER}.v1
 
 /** The manifest for this machine, as Mesos must get it. The newer formats differ from Docker's in their types only. */
 export function manifestFor(source: Source, name: string): Required<Part> {
-  const get = (one: string): Part => keptManifest(source, one) ?? source.get("manifests", one, ACCEPT);
+  const get = (one: string): Part => cachedManifest(source, one) ?? source.get("manifests", one, ACCEPT);
   const first = get(name);
   const variant = variantIn(first);
   const part = variant === undefined ? first : get(variant);
@@ -100,14 +100,14 @@ export function currentDigest(
   tag: string,
   head: (accept: string) => string | undefined,
 ): Found {
-  const part = keptManifest(source, head(ACCEPT) ?? tag) ?? source.get("manifests", tag, ACCEPT);
+  const part = cachedManifest(source, head(ACCEPT) ?? tag) ?? source.get("manifests", tag, ACCEPT);
   if (isOldest(part)) return { problem: "the image has Docker's oldest format", isOldestFormat: true };
   source.kept?.write(part.body);
   return { digest: variantIn(part) ?? digestOf(part.body) };
 }
 
 /** A manifest or an index that this agent has cached. */
-function keptManifest({ kept }: Source, digest: string): Part | undefined {
+function cachedManifest({ kept }: Source, digest: string): Part | undefined {
   const body = kept?.read(digest);
   if (body === undefined) return undefined;
   return { type: "manifests" in (JSON.parse(body) as object) ? INDEXES[0] : MANIFEST, body };

@@ -3,14 +3,14 @@
  *
  * - `manifest` prints the manifest at that URL as an HTTP response, and `configuration` prints the configuration.
  * - `layer` logs in, and prints three lines for its download: the URL, the header with the login, and an option of curl.
- * - `digest` prints a `TagAnswer`.
+ * - `digest` prints a `TagResponse`.
  */
 import { spawnSync } from "node:child_process";
 import { join, resolve } from "node:path";
-import type { Found, TagAnswer } from "../../../lib/contracts/image-manifest";
+import type { Found, TagResponse } from "../../../lib/contracts/image-manifest";
 import type { Run } from "./curl";
 import { configurationFor, currentDigest, manifestFor, type Source } from "./image";
-import { keptParts } from "./system/kept-parts";
+import { partCache } from "./system/part-cache";
 import { type Access, type Agent, requestFile } from "./request-file";
 
 const run: Run = ([program, ...args], input) => {
@@ -41,7 +41,7 @@ const loginFor: Agent["loginFor"] = (host) => {
 /** This file is in `/opt/cdktf-mesos/lib`. */
 const SYSTEM = resolve(__dirname, "../../..");
 
-const [step, url = "", onMaster] = process.argv.slice(2);
+const [action, url = "", onMaster] = process.argv.slice(2);
 // This name of Docker Hub serves a web page.
 const address = url.replace(/^https:\/\/docker\.io\//, "https://registry-1.docker.io/");
 const [, base = "", repository = "", name = ""] =
@@ -62,7 +62,7 @@ function request(path: string, headers: string[], isHead = false) {
 
 const registry: Source = {
   get: (kind, part, ...headers) => request(`${kind}/${part}`, headers),
-  kept: keptParts(join(SYSTEM, "var/lib/mesos/store/parts")),
+  kept: partCache(join(SYSTEM, "var/lib/mesos/store/parts")),
 };
 
 const master: Source = {
@@ -95,9 +95,9 @@ function found(): Found {
 
 function answer(): string {
   const source = onMaster ? master : registry;
-  if (step === "digest") return `${JSON.stringify({ url, ...found() } satisfies TagAnswer)}\n`;
-  if (step === "configuration") return configurationFor(source, name);
-  if (step === "layer") {
+  if (action === "digest") return `${JSON.stringify({ url, ...found() } satisfies TagResponse)}\n`;
+  if (action === "configuration") return configurationFor(source, name);
+  if (action === "layer") {
     const { location, authorization, onlyIpv4 } = request(`blobs/${name}`, [], true);
     return [location, authorization, onlyIpv4 ? "--ipv4" : ""].join("\n");
   }

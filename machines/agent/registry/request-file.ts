@@ -1,6 +1,6 @@
 /** Asks a registry for one file of an image, with the logins of this agent. */
 import {
-  type Answer,
+  type RegistryResponse,
   hostOf,
   originOf,
   RegistryClient,
@@ -31,7 +31,7 @@ export function requestFile(
   repository: string,
   request: Request,
   last: Access,
-): Answer & Access {
+): RegistryResponse & Access {
   let usedLogin: string | undefined;
   const find = (host: string) => {
     const { login, source } = agent.loginFor(host);
@@ -42,21 +42,21 @@ export function requestFile(
   if (last.authorization !== "") client.authorizations.set(originOf(last.location), last.authorization);
   const curl = new Curl(agent.run, last.onlyIpv4);
   const dialogue = client.get(request);
-  let [step, sent] = [dialogue.next(), request];
-  while (!step.done) {
-    sent = step.value;
-    step = dialogue.next(curl.send(sent));
+  let [exchange, sent] = [dialogue.next(), request];
+  while (!exchange.done) {
+    sent = exchange.value;
+    exchange = dialogue.next(curl.send(sent));
   }
-  const [answer, { location }] = [step.value, client];
-  if (answer.problem !== undefined) throw new Error(answer.problem);
+  const [response, { location }] = [exchange.value, client];
+  if (response.problem !== undefined) throw new Error(response.problem);
   // The storage behind a registry may refuse HEAD, and still allow the download.
-  if (answer.status !== 200 && !sent.isHead)
-    throw new Error(`${hostOf(location)} ${refusal(answer, usedLogin)}`);
+  if (response.status !== 200 && !sent.isHead)
+    throw new Error(`${hostOf(location)} ${registryRefusal(response, usedLogin)}`);
   const authorization = client.authorizations.get(originOf(location)) ?? "";
-  return { ...answer, location, authorization, onlyIpv4: curl.onlyIpv4 };
+  return { ...response, location, authorization, onlyIpv4: curl.onlyIpv4 };
 }
 
-function refusal({ status, body }: Answer, usedLogin: string | undefined): string {
+function registryRefusal({ status, body }: RegistryResponse, usedLogin: string | undefined): string {
   const reason = reasonIn(body) || "it gives no reason";
   if (status === 404) return `has no such image or tag: ${reason} ${IMAGE_NOT_FOUND}`;
   if (status !== 401 && status !== 403) return `answers ${status}: ${reason}`;

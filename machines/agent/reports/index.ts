@@ -1,7 +1,7 @@
 /** The units for logs, metrics and notices. Each is a process of its own, because each has rights that the others must not have. */
 import { nodeDisk } from "../../runtime/system/node-disk";
 import { nodeWeb } from "../../runtime/system/node-web";
-import { keepLogs } from "../logs/keep-logs";
+import { storeLogs } from "../logs/store-logs";
 import { Pauses } from "../logs/pauses";
 import { sendLogs } from "../logs/send-logs";
 import type { Machine } from "../machine";
@@ -14,7 +14,7 @@ import { nodeSandboxes } from "../system/node-sandboxes";
 const LISTENER = { fd: 3 };
 
 export const REPORTS = {
-  logs: (machine) => untilStopped(machine, keepLogs),
+  logs: (machine) => untilStopped(machine, storeLogs),
   cloudwatch: (machine) => untilStopped(machine, sendLogs),
   metrics: async (machine) => void metricsServer(metricsPages(withPorts(machine))).listen(LISTENER),
   notices: (machine) => heedNotices(withPorts(machine)),

@@ -13,7 +13,7 @@ import { readPipe } from "./system/pipe";
 const TIDY_SEC = 600;
 
 /** Starts the log, or deletes it if it is turned off. The result follows the replicas and their releases. */
-export function keepRequestLog(router: Router): Follower & { stop(): void } {
+export function startRequestLog(router: Router): Follower & { stop(): void } {
   const { clock, options, paths } = router;
   const folder = router.root + LOG_FOLDER;
   const { requestLog, requestLogDays: days = LOG_DAYS, requestLogMiB: mebibytes = LOG_MIB } = options;

@@ -8,7 +8,7 @@ const POLL_MS = 250;
 const folder = (process.env.CDKTF_MESOS_SYSTEM_FOLDER ?? "") + LOG_FOLDER;
 const print = (found: Found, then?: () => void) => process.stdout.write(`${JSON.stringify(found)}\n`, then);
 
-function answer(query: Query): void {
+function respond(query: Query): void {
   const next = query.follows ? newLines(folder, query) : undefined;
   const first = search(folder, query);
   print(first);
@@ -30,7 +30,7 @@ function answer(query: Query): void {
 
 process.stdout.on("error", () => process.exit());
 try {
-  answer(JSON.parse(Buffer.from(process.argv[process.argv.length - 1] ?? "", "base64").toString()) as Query);
+  respond(JSON.parse(Buffer.from(process.argv[process.argv.length - 1] ?? "", "base64").toString()) as Query);
 } catch (error) {
   console.error((error as Error).message);
   process.exitCode = 1;

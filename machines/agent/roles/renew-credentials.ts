@@ -2,7 +2,7 @@
  * Keeps the credentials of IAM roles fresh. The script `serve-role` asks for them by making a folder, whose name is a container's id, or
  * `JOB.PID` for a restore. This writes `credentials` or `problem` there, and removes the folder once its owner has ended.
  */
-import type { RoleAnswer, RoleCredentials } from "../../runtime/aws/sts";
+import type { RoleResponse, RoleCredentials } from "../../runtime/aws/sts";
 import { callLauncher } from "../../runtime/feed/call";
 import type { RoleRequest } from "../../runtime/feed/messages";
 import { parseJson } from "../../runtime/model/definition";
@@ -68,16 +68,16 @@ class Renewal {
   private async renew(): Promise<number> {
     const { files } = this.machine;
     const file = `${this.folder}/credentials`;
-    const answer = await askMasters(this.machine, this.request);
-    if ("problem" in answer) {
-      files.write(`${this.folder}/problem`, answer.problem);
-      const kept = parseJson<RoleCredentials>(files.read(file));
-      if (kept !== undefined && this.secondsLeft(kept) <= 0) files.remove(file);
-      return this.noteFailure(answer.problem);
+    const response = await requestCredentials(this.machine, this.request);
+    if ("problem" in response) {
+      files.write(`${this.folder}/problem`, response.problem);
+      const stored = parseJson<RoleCredentials>(files.read(file));
+      if (stored !== undefined && this.secondsLeft(stored) <= 0) files.remove(file);
+      return this.noteFailure(response.problem);
     }
-    files.write(file, JSON.stringify(answer.credentials));
+    files.write(file, JSON.stringify(response.credentials));
     [this.failures, this.lastProblem] = [0, ""];
-    return Math.max(this.secondsLeft(answer.credentials) * RENEWAL_SHARE, CHECK_SEC);
+    return Math.max(this.secondsLeft(response.credentials) * RENEWAL_SHARE, CHECK_SEC);
   }
 
   private noteFailure(problem: string): number {
@@ -92,15 +92,15 @@ class Renewal {
 }
 
 /** Asks one master after another, until one has credentials. */
-async function askMasters(machine: Machine, role: RoleRequest): Promise<RoleAnswer> {
+async function requestCredentials(machine: Machine, role: RoleRequest): Promise<RoleResponse> {
   const host = { ...machine, paths: pathsOf("", machine.root) };
-  let result: RoleAnswer = { problem: "no launcher answers; see: npx cdktf-mesos status" };
+  let result: RoleResponse = { problem: "no launcher answers; see: npx cdktf-mesos status" };
   for (const master of machine.masters) {
     await callLauncher(host, {
       master,
       topic: "network",
       first: { question: { role } },
-      message: ({ answer }) => (result = answer?.role ?? result),
+      message: ({ answer: response }) => (result = response?.role ?? result),
     });
     if ("credentials" in result) break;
   }

@@ -16,7 +16,7 @@ import {
   limitTables,
   logging,
   maintenance,
-  VERDICT,
+  CLIENT_MARKS,
 } from "./haproxy-traffic";
 import { HEALTH_PATH, type RouterPaths, STATE_PATH } from "./paths";
 import {
@@ -90,7 +90,7 @@ export function haproxyConfiguration(routes: readonly Route[], around: ProxySett
     ...proxies(around),
     DENY_ODD_HOSTS,
     FORWARDED,
-    VERDICT,
+    CLIENT_MARKS,
     ...challenges(routes, around.thumbprint),
     ...ambiguousPaths(routes),
     ...strangers(around),
@@ -106,7 +106,7 @@ export function haproxyConfiguration(routes: readonly Route[], around: ProxySett
       ...maintenance(route),
       ...changes(route),
       ...http2(route),
-      ...answers(route),
+      ...responseLines(route),
     ]),
     "",
   ].join("\n");
@@ -245,7 +245,7 @@ function* guards(route: Route, index: number, isCertified: boolean): Iterable<st
   yield `  http-request auth realm ${quoted(routeKey(route))} unless ${isLoggedIn}`;
 }
 
-function* answers({ page, redirectTo, copies, port, task }: Route): Iterable<string> {
+function* responseLines({ page, redirectTo, copies, port, task }: Route): Iterable<string> {
   if (page !== undefined)
     yield `  http-error status 503 content-type "text/html; charset=utf-8" hdr Cache-Control no-store string ${quoted(page)}`;
   if (redirectTo !== undefined) yield `  http-request redirect prefix ${redirectTo} code 308`;

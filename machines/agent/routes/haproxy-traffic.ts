@@ -43,7 +43,7 @@ export function logging(isOn: boolean, hasProxies: boolean): string[] {
 }
 
 /** For the frontend. The map has no file: `copies.lua` fills it, so that a change needs no reload, and reaches open connections too. */
-export const VERDICT = `  http-request set-var(txn.verdict) var(txn.client),map_ip(/dev/null)
+export const CLIENT_MARKS = `  http-request set-var(txn.verdict) var(txn.client),map_ip(/dev/null)
   http-request set-var(txn.challenge) bool(1) if { var(txn.verdict) -m found } METH_GET ${ACME_CHALLENGE}`;
 
 /** The first lines of a backend. */
@@ -89,12 +89,12 @@ export function* limits({ rateLimits = [] }: Route, index: number): Iterable<str
       for (const name of METHOD_HEADERS) yield `  acl methods${number} req.fhdr(${name}) -m found`;
     }
     yield `  http-request track-sc${number} ${COUNTED_CLIENT} table ${tableOf(index, number)} if ${tests.join(" ") || "TRUE"}`;
-    const answer = `429 content-type text/plain string "Too many requests.\\n" hdr Retry-After ${periodSec}`;
+    const response = `429 content-type text/plain string "Too many requests.\\n" hdr Retry-After ${periodSec}`;
     const counters = methods?.includes("OPTIONS")
       ? { TRUE: requests }
       : { "!preflight": requests, preflight: requests * PREFLIGHT_FACTOR };
     for (const [counter, [test, most]] of Object.entries(counters).entries()) {
-      yield* refusal(answer, `${test} { sc_gpc${counter}_rate(${number}) ge ${most} }`);
+      yield* refusalLines(response, `${test} { sc_gpc${counter}_rate(${number}) ge ${most} }`);
       counts.push(`  http-request sc-inc-gpc${counter}(${number}) if ${test}`);
     }
   }
@@ -106,16 +106,16 @@ export function maintenance(route: Route): string[] {
   const { task, page = MAINTENANCE_PAGE, redirectTo } = route;
   if (redirectTo !== undefined) return [];
   const headers = `hdr Cache-Control no-store hdr Retry-After ${MAINTENANCE_RETRY_SEC} hdr ${MAINTENANCE_HEADER} 1`;
-  return refusal(
+  return refusalLines(
     `503 content-type "text/html; charset=utf-8" ${headers} string ${quoted(page)}`,
     `{ var(txn.verdict) -m sub ${marksOf(task, routeKey(route)).maintenance.join(" ")} } !{ var(txn.challenge) -m found }`,
   );
 }
 
 /** Over HTTP/2, HAProxy cancels a stream whose body has not arrived yet, and the client then drops the response. */
-function refusal(answer: string, test: string): string[] {
+function refusalLines(response: string, test: string): string[] {
   return [
     `  http-request wait-for-body time 5s if ${test} { fc_http_major eq 2 } !${IS_GRPC}`,
-    `  http-request return status ${answer} if ${test}`,
+    `  http-request return status ${response} if ${test}`,
   ];
 }

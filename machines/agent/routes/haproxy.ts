@@ -9,11 +9,11 @@ export interface HaproxyState {
 }
 
 /** Queries HAProxy at `STATE_PATH`, which also makes it read the replicas. Undefined if it does not answer. */
-export type AskHaproxy = () => Promise<HaproxyState | undefined>;
+export type QueryHaproxy = () => Promise<HaproxyState | undefined>;
 
 const UNIT = "mesos-router.service";
 const RELOAD_SEC = 10;
-const ASK_AGAIN_SEC = 0.05;
+const QUERY_AGAIN_SEC = 0.05;
 /** The pause after a failure, and between two reloads for certificates or packages, which come in bursts. */
 const PAUSE_SEC = 10;
 
@@ -27,7 +27,7 @@ export class Haproxy {
 
   constructor(
     private readonly router: Router,
-    private readonly ask: AskHaproxy,
+    private readonly query: QueryHaproxy,
     private readonly wake: () => void,
   ) {
     this.configuration = new ConfigurationFiles(router);
@@ -36,7 +36,7 @@ export class Haproxy {
   /** Makes HAProxy load the list of replicas that has this id. Returns true once new requests go only to those replicas. */
   public async use(replicas: string): Promise<boolean> {
     if (replicas !== this.replicas)
-      this.replicas = (await this.ask())?.replicas === replicas ? replicas : undefined;
+      this.replicas = (await this.query())?.replicas === replicas ? replicas : undefined;
     return replicas === this.replicas;
   }
 
@@ -68,10 +68,10 @@ export class Haproxy {
       return;
     }
     const id = await this.configuration.write(wanted);
-    if ((await this.ask())?.configuration === id) return;
+    if ((await this.query())?.configuration === id) return;
     await outputOf(router, `systemctl reload-or-restart ${UNIT}`);
     const end = router.clock.elapsed() + RELOAD_SEC;
-    for (let pauseSec = ASK_AGAIN_SEC; (await this.ask())?.configuration !== id; pauseSec *= 1.5) {
+    for (let pauseSec = QUERY_AGAIN_SEC; (await this.query())?.configuration !== id; pauseSec *= 1.5) {
       if (router.clock.elapsed() >= end)
         throw new Error(`HAProxy does not serve the current routes ${RELOAD_SEC}s after its reload`);
       await router.clock.sleep(pauseSec);

@@ -3,7 +3,7 @@ import { Drains } from "../feed/drains";
 import { followFeed } from "../feed/follow";
 import type { StartFollower } from "../follower";
 import type { Machine } from "../machine";
-import { keepRequestLog } from "../request-log";
+import { startRequestLog } from "../request-log";
 import type { HaproxyState } from "./haproxy";
 import { routerPaths, STATE_PATH } from "./paths";
 import { requestCounts, withoutRequests } from "./requests";
@@ -11,12 +11,12 @@ import { openRouter } from "./router";
 import { RoutesFollower } from "./routes-follower";
 import { CONFIGURATION_HEADER, REPLICAS_HEADER } from "../../../lib/contracts/router";
 
-const ANSWER_MS = 2000;
+const RESPONSE_MS = 2000;
 
 /** The main process of `mesos-router-follow.service`. */
 export function followRoutes(machine: Machine): void {
   // A keep-alive connection would stay with a process that a reload has replaced.
-  const ask = () => askHaproxy({ host: "127.0.0.1", agent: false });
+  const query = () => queryHaproxy({ host: "127.0.0.1", agent: false });
   const socket = `${routerPaths(machine.root).private}/statistics.sock`;
   const statistics = [
     "--silent",
@@ -33,21 +33,21 @@ export function followRoutes(machine: Machine): void {
   const drains = new Drains(machine.clock, (all) => withoutRequests(machine, all));
   // The log comes first, so that it knows a replica before that gets a request.
   const followers: StartFollower[] = [
-    () => keepRequestLog(openRouter(machine)),
-    (_, wake) => new RoutesFollower(machine, wake, ask),
+    () => startRequestLog(openRouter(machine)),
+    (_, wake) => new RoutesFollower(machine, wake, query),
   ];
   followFeed(machine, "routes", followers, undefined, { count, drains });
 }
 
 /** Undefined if nothing answers, or another program does. */
-export function askHaproxy(connection: RequestOptions): Promise<HaproxyState | undefined> {
+export function queryHaproxy(connection: RequestOptions): Promise<HaproxyState | undefined> {
   return new Promise((done) => {
     const finish = (state?: HaproxyState): void => {
       clearTimeout(timer);
       request.destroy();
       done(state);
     };
-    const timer = setTimeout(finish, ANSWER_MS);
+    const timer = setTimeout(finish, RESPONSE_MS);
     const request = get({ ...connection, path: STATE_PATH }, ({ headers }) => {
       const configuration = headers[CONFIGURATION_HEADER] as string | undefined;
       const replicas = headers[REPLICAS_HEADER] as string | undefined;

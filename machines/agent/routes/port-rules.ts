@@ -91,7 +91,7 @@ export function portRules(
       ...ports.flatMap(arriving),
     ]),
     chain("leaving", "nat hook postrouting priority 90", [
-      ...ports.filter((one) => one.keepClientAddress).map(keepingAddress),
+      ...ports.filter((one) => one.keepClientAddress).map(preservingAddress),
       // The response must come back through this agent.
       ...[OWN, FROM_TASK].map((label) => `ct label ${label} masquerade`),
     ]),
@@ -123,18 +123,18 @@ function arriving({ protocol, agentPort, cidrs, targets }: ForwardedPort): strin
   return [
     `ip saddr != { ${cidrs.join(", ")} } accept`,
     `ct label set ${OWN}`,
-    ...inTurn(targets),
+    ...roundRobin(targets),
     "drop",
   ].map((rule) => `${protocol} dport ${agentPort} ${rule}`);
 }
 
-function inTurn(targets: readonly string[]): string[] {
+function roundRobin(targets: readonly string[]): string[] {
   return targets.map((target, index) => `numgen inc mod ${targets.length - index} 0 dnat to ${target}`);
 }
 
 /** Tasks may call their own public URL, as they may with routes. */
 function fromTasks({ protocol, port, targets }: ForwardedPort): string[] {
-  return inTurn(targets).map(
+  return roundRobin(targets).map(
     (rule) => `${FROM_WEAVE} ${protocol} dport ${port} ct label set ${FROM_TASK} ${rule}`,
   );
 }
@@ -143,7 +143,7 @@ function fromTasks({ protocol, port, targets }: ForwardedPort): string[] {
  * Weave masquerades every packet that enters its network: see `exposeNAT` in its net/expose.go. Only the first translation of a
  * connection counts, so one that changes nothing prevents that.
  */
-function keepingAddress(port: ForwardedPort): string {
+function preservingAddress(port: ForwardedPort): string {
   return `ct label ${OWN} ${connectionsTo(port)} snat to ip saddr`;
 }
 

@@ -14,10 +14,10 @@ export function requestCounts(csv: string, services: readonly string[]): Request
   for (const row of rows) {
     const [service = "", port] = row[0]?.split(":") ?? [];
     if (row[1] !== "BACKEND" || !Number(port) || !services.includes(service)) continue;
-    const answers = row.filter((_, index) => names[index]?.startsWith("hrsp_"));
+    const responses = row.filter((_, index) => names[index]?.startsWith("hrsp_"));
     counts.set(
       service,
-      answers.reduce((sum, one) => sum + Number(one), counts.get(service) ?? 0),
+      responses.reduce((sum, one) => sum + Number(one), counts.get(service) ?? 0),
     );
   }
   return [...counts];

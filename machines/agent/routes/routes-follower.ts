@@ -9,17 +9,17 @@ import {
 } from "../../runtime/feed/route-tables";
 import type { Rows, Tables } from "../../runtime/feed/table";
 import { idOf } from "../../runtime/router/encryption";
-import { keptRoutes, parseServices, textOfRows } from "../../runtime/router/routes";
+import { preservedRoutes, parseServices, textOfRows } from "../../runtime/router/routes";
 import type { Follower } from "../follower";
 import type { Machine } from "../machine";
 import { storeCertificates } from "./certificate-files";
 import type { Wanted } from "./configuration-files";
-import { type AskHaproxy, Haproxy } from "./haproxy";
+import { type QueryHaproxy, Haproxy } from "./haproxy";
 import { type ForwardedPort, forwardedPorts } from "./port-rules";
 import { PublishedPorts } from "./published-ports";
 import { openRouter, type Router } from "./router";
 import { SavedTables } from "./saved-tables";
-import { Verdicts } from "./verdicts";
+import { ActiveTrafficRules } from "./client-marks";
 
 /** HAProxy reads these files as a user of its own. */
 const READABLE = 0o644;
@@ -38,7 +38,7 @@ export class RoutesFollower implements Follower {
   private readonly kernel: PublishedPorts;
   private readonly saved: SavedTables;
   private readonly holds = new HoldLines();
-  private readonly verdicts: Verdicts;
+  private readonly trafficRules: ActiveTrafficRules;
   /** Used in place of the tables that no master has sent yet. */
   private restored?: Tables;
   /** The tables from which the fields below were made. */
@@ -47,12 +47,12 @@ export class RoutesFollower implements Follower {
   private wanted: Wanted;
   private ports: readonly ForwardedPort[] = [];
   private replicasId = "";
-  private writtenVerdicts = "";
+  private writtenMarks = "";
 
   constructor(
     machine: Machine,
     private readonly wake: () => void,
-    ask: AskHaproxy,
+    ask: QueryHaproxy,
   ) {
     const router = (this.router = openRouter(machine));
     this.haproxy = new Haproxy(router, ask, wake);
@@ -60,7 +60,7 @@ export class RoutesFollower implements Follower {
     this.routes = rowsOfLines(router.files.read(router.paths.routes) ?? "");
     this.wanted = { lines: "", services: [], certificates: storeCertificates(router, ""), packages: "" };
     this.saved = new SavedTables(router);
-    this.verdicts = new Verdicts(router.clock, this.saved, wake);
+    this.trafficRules = new ActiveTrafficRules(router.clock, this.saved, wake);
     router.clock.after(MASTERS_SEC, () => this.restore());
     this.followPackages();
   }
@@ -70,9 +70,9 @@ export class RoutesFollower implements Follower {
     const [routes, replicas] = [tables.get(ROUTES), tables.get(REPLICAS)];
     if (routes === undefined || replicas === undefined) return;
     const holds = tables.get(HOLDS);
-    this.verdicts.update(tables.get(TRAFFIC_RULES));
+    this.trafficRules.update(tables.get(TRAFFIC_RULES));
     if (
-      this.verdicts.lines !== this.writtenVerdicts ||
+      this.trafficRules.lines !== this.writtenMarks ||
       replicas !== this.tables?.get(REPLICAS) ||
       holds !== this.tables?.get(HOLDS)
     )
@@ -83,7 +83,7 @@ export class RoutesFollower implements Follower {
     this.takeCertificates(tables.get(CERTIFICATES));
     this.tables = tables;
     await this.kernel
-      .forward(this.ports, this.verdicts.current)
+      .forward(this.ports, this.trafficRules.current)
       .finally(() => this.haproxy.serve(this.wanted));
     if (this.routes.size > 0 && !(await this.haproxy.use(this.replicasId)))
       throw new Error("HAProxy does not confirm the current replicas at port 80");
@@ -108,16 +108,16 @@ export class RoutesFollower implements Follower {
 
   private writeReplicas(replicas: Rows<string>, holds?: Rows<Hold>): void {
     const { clock, files, paths, secret } = this.router;
-    const text = textOfRows(replicas) + this.holds.of(holds, clock.now()) + this.verdicts.lines;
+    const text = textOfRows(replicas) + this.holds.of(holds, clock.now()) + this.trafficRules.lines;
     files.write(paths.replicas, text, READABLE);
     this.replicasId = idOf(secret, text);
     files.write(paths.state, `${Math.floor(clock.now())} ${this.replicasId}\n`, READABLE);
-    this.writtenVerdicts = this.verdicts.lines;
+    this.writtenMarks = this.trafficRules.lines;
   }
 
   private takeRoutes(published: Rows<string>, replicas: Rows<string>): void {
     const { files, paths, options } = this.router;
-    const routes = keptRoutes(published, this.routes, replicas);
+    const routes = preservedRoutes(published, this.routes, replicas);
     const lines = textOfRows(routes);
     if (lines !== this.wanted.lines || this.tables === undefined) {
       const services = parseServices(lines);

@@ -22,7 +22,7 @@ export function replicaNames(given: string, { service, number }: Replica, identi
 /** Replaces a name in the lines that begin with it. */
 export function renamed(hosts: string, given: string, names: readonly string[]): string {
   const lines = linesOf(hosts).map((line) => {
-    const [address, first, ...others] = wordsOf(line);
+    const [address, first, ...others] = fieldsOf(line);
     return first === given ? [address, ...names, ...others].join(" ") : line;
   });
   return textOf(lines);
@@ -41,7 +41,7 @@ export function withExtraHosts(hosts: string, extraHosts: Readonly<Record<string
 export function withOwnAddress(hosts: string, service: string, address: string): string {
   // If two lines had the host name, `hostname -i` would print the address twice.
   const isListed = linesOf(hosts)
-    .map(wordsOf)
+    .map(fieldsOf)
     .some(([first, ...names]) => first === address && names.includes(service));
   const line = [address, ...(isListed ? [] : [service]), `${service}.${TASK_DOMAIN}`].join(" ");
   return textOf([...linesOf(hosts), line]);
@@ -55,6 +55,6 @@ function textOf(lines: readonly string[]): string {
   return lines.map((line) => `${line}\n`).join("");
 }
 
-function wordsOf(line: string): string[] {
+function fieldsOf(line: string): string[] {
   return line.trim().split(/\s+/);
 }

@@ -1,9 +1,9 @@
 /** Decides which folders of an image's `VOLUME` are kept, and where. */
 import { posix } from "node:path";
-import type { ContainerStart, MountStep, VolumeMount } from "../../../lib/contracts/container-spec";
+import type { ContainerStart, ContainerMount, VolumeMount } from "../../../lib/contracts/container-spec";
 import { IMAGE_VOLUMES_PATH } from "../../../lib/contracts/definition-format";
 import { isKeepable, isTemporary } from "../../../lib/contracts/image-settings";
-import { Misfit } from "./image";
+import { ConfigurationError } from "./image";
 
 /** The image before anything hides it, and the agent's folders. */
 export interface Site {
@@ -27,7 +27,7 @@ export interface ImageVolumePlan {
   readonly lost: readonly string[];
   /** All mounts of the task, with one for each kept path in place of the store. */
   readonly volumes: readonly VolumeMount[];
-  readonly mounts: readonly MountStep[];
+  readonly mounts: readonly ContainerMount[];
 }
 
 /** Mesos needs its own files in these. */
@@ -55,7 +55,7 @@ export function planImageVolumes(
     if (store === undefined || OF_MESOS.test(resolved) || site.isFile(resolved)) {
       if (around !== undefined || site.isInMount(resolved)) continue;
       // A mount around it is the task's own choice.
-      if (isGuarded && outer === "/" && !isTemporary(path)) throw refusal(path, store);
+      if (isGuarded && outer === "/" && !isTemporary(path)) throw imageVolumeRefusal(path, store);
       lost.push(path);
       continue;
     }
@@ -78,7 +78,8 @@ export function planImageVolumes(
     folder: store.folder,
     subPath: posix.join(store.subPath, path),
   }));
-  const hidden = mounts.length === 0 ? [] : kept.map(({ path }): MountStep => ({ kind: "volume", path }));
+  const hidden =
+    mounts.length === 0 ? [] : kept.map(({ path }): ContainerMount => ({ kind: "volume", path }));
   return {
     store,
     kept,
@@ -104,11 +105,11 @@ function mountedFolders(
   return taken;
 }
 
-function refusal(path: string, store: VolumeMount | undefined): Error {
+function imageVolumeRefusal(path: string, store: VolumeMount | undefined): Error {
   const fix = store
     ? "it cannot be kept as a whole, so mount volumes at the folders with data"
     : "set keepImageVolumes to true, or mount a volume there";
-  return new Misfit(
+  return new ConfigurationError(
     `the image's VOLUME '${path}' would lose its data at each restart; ${fix}. To go on without it, set keepImageVolumes to false`,
   );
 }

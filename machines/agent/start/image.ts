@@ -55,4 +55,4 @@ function textsOf(value: unknown): string[] | undefined {
 }
 
 /** The settings of a task do not fit its image or its agent. A deploy fails at once with this message. */
-export class Misfit extends Error {}
+export class ConfigurationError extends Error {}

@@ -9,9 +9,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { attempt } from "../../../lib/contracts/attempt";
 import { FILL_COMMAND, type FillRequest } from "../../../lib/contracts/fill-request";
-import { MISFIT_FILE } from "../../../lib/contracts/image-settings";
+import { CONFIGURATION_ERROR_FILE } from "../../../lib/contracts/image-settings";
 import { taskCommand } from "./container-record";
-import { Misfit } from "./image";
+import { ConfigurationError } from "./image";
 import { type LaunchInfo, variablesOf } from "./launch-info";
 import { withoutSecrets } from "./secrets";
 import { fillVolumes } from "./system/fill-volumes";
@@ -19,7 +19,7 @@ import { type Launch, prepareTask } from "./system/prepare-task";
 import { say } from "./system/programs";
 
 const INFO_FLAG = "--launch_info=";
-const ANSWER = 3;
+const RESPONSE_DESCRIPTOR = 3;
 
 /** The agent passes the launch info of an executor in a variable. */
 function prepareExecutor(own: ReadonlyMap<string, string>): LaunchInfo {
@@ -35,11 +35,11 @@ function parse(json: string): LaunchInfo {
   return JSON.parse(json) as LaunchInfo;
 }
 
-function prepare(words: readonly string[]): Launch {
+function prepare(args: readonly string[]): Launch {
   const entries = readFileSync(0, "utf8").matchAll(/([^=\0]+)=([^\0]*)\0/g);
   const own = new Map([...entries].map(([, name = "", value = ""]) => [name, value]));
-  const given = words.find((word) => word.startsWith(INFO_FLAG));
-  const command = words.filter((word) => word !== given);
+  const given = args.find((arg) => arg.startsWith(INFO_FLAG));
+  const command = args.filter((arg) => arg !== given);
   if (given === undefined) return { info: prepareExecutor(own), command };
   return prepareTask({ info: parse(given.slice(INFO_FLAG.length)), command }, own);
 }
@@ -48,14 +48,15 @@ try {
   // Each missing file is an error, whose stack would only cost time.
   Error.stackTraceLimit = 0;
   process.umask(0o022);
-  const words = process.argv.slice(2);
-  if (words[0] === FILL_COMMAND[1]) process.exit(fillVolumes(JSON.parse(words[1] ?? "") as FillRequest));
-  const { info, command } = prepare(words);
-  if (command.some((word) => !/^.+$/.test(word))) throw new Error("an argument is empty, or has a line end");
-  writeFileSync(ANSWER, [JSON.stringify(info), ...command].join("\n"));
+  const args = process.argv.slice(2);
+  if (args[0] === FILL_COMMAND[1]) process.exit(fillVolumes(JSON.parse(args[1] ?? "") as FillRequest));
+  const { info, command } = prepare(args);
+  if (command.some((arg) => !/^.+$/.test(arg))) throw new Error("an argument is empty, or has a line end");
+  writeFileSync(RESPONSE_DESCRIPTOR, [JSON.stringify(info), ...command].join("\n"));
   process.exit(0);
 } catch (error) {
-  if (error instanceof Misfit) attempt(() => writeFileSync(MISFIT_FILE, error.message));
+  if (error instanceof ConfigurationError)
+    attempt(() => writeFileSync(CONFIGURATION_ERROR_FILE, error.message));
   // Its message would quote the text, which may have secrets.
   say(
     error instanceof SyntaxError ? "starting the task: its settings are no JSON" : (error as Error).message,

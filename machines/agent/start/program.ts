@@ -1,6 +1,6 @@
 /** Decides which program a task runs, and where. */
 import type { ContainerSpec } from "../../../lib/contracts/container-spec";
-import { type Image, Misfit } from "./image";
+import { type Image, ConfigurationError } from "./image";
 import { type Command, type LaunchInfo, valueOf } from "./launch-info";
 
 /** The files of a container, by the paths that its task would use. */
@@ -21,10 +21,12 @@ export function withArguments(
 ): Command {
   if (argumentCount === undefined || entrypointWords === undefined) return command;
   if (argumentCount + entrypointWords === 0)
-    throw new Misfit("the image has no ENTRYPOINT; name a program in 'args', or leave 'args' out");
+    throw new ConfigurationError(
+      "the image has no ENTRYPOINT; name a program in 'args', or leave 'args' out",
+    );
   const all = command.arguments ?? [];
-  const words = all.filter((_, index) => index < entrypointWords || index >= all.length - argumentCount);
-  return { ...command, value: words[0], arguments: words };
+  const argv = all.filter((_, index) => index < entrypointWords || index >= all.length - argumentCount);
+  return { ...command, value: argv[0], arguments: argv };
 }
 
 /** Mesos enters the folder with all the rights of root, so a link to `/proc/1/root` would lead out of the container. */

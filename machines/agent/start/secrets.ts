@@ -6,7 +6,7 @@
  *
  * @see https://github.com/apache/mesos/blob/1.11.0/src/launcher/executor.cpp
  */
-import { WORD_PREFIX, wordReference } from "../../../lib/contracts/definition-format";
+import { ARGUMENT_PREFIX, argumentReference } from "../../../lib/contracts/definition-format";
 import { type Command, type Environment, type LaunchInfo, variablesOf, withVariables } from "./launch-info";
 
 const [ENVIRONMENT_FLAG, COMMAND_FLAG] = ["--task_environment=", "--task_command="];
@@ -48,13 +48,13 @@ export function withSecrets(info: LaunchInfo, own: ReadonlyMap<string, string>):
 }
 
 /** The secret arguments of a task's command and health check, by the references that stand in their places. */
-export function secretWords(own: ReadonlyMap<string, string>): Map<string, string> {
-  const words = [...own].filter(([name]) => name.startsWith(WORD_PREFIX));
-  return new Map(words.map(([name, value]) => [wordReference(name), value]));
+export function secretArguments(own: ReadonlyMap<string, string>): Map<string, string> {
+  const secretArgs = [...own].filter(([name]) => name.startsWith(ARGUMENT_PREFIX));
+  return new Map(secretArgs.map(([name, value]) => [argumentReference(name), value]));
 }
 
-export function withWords(command: Command, words: ReadonlyMap<string, string>): Command {
-  const insert = (word: string) => words.get(word) ?? word;
+export function withSecretArguments(command: Command, secretArgs: ReadonlyMap<string, string>): Command {
+  const insert = (arg: string) => secretArgs.get(arg) ?? arg;
   return {
     ...command,
     value: command.value && insert(command.value),

@@ -1,6 +1,6 @@
 /** Finds the user of a task in its image, as Docker does. */
 import type { ContainerSpec } from "../../../lib/contracts/container-spec";
-import { type Image, Misfit } from "./image";
+import { type Image, ConfigurationError } from "./image";
 import { type LaunchInfo, variablesOf, withDefault } from "./launch-info";
 
 export interface User {
@@ -85,6 +85,8 @@ function entry(accounts: Accounts, kind: keyof Accounts, key: string): string[] 
     ([name, , id = ""]) => name === key || (isNumber && isId(id) && Number(id) === Number(key)),
   );
   if (found === undefined && !isNumber)
-    throw new Misfit(`the image has no '${key}' in /etc/${kind}; correct 'user', or give its number`);
+    throw new ConfigurationError(
+      `the image has no '${key}' in /etc/${kind}; correct 'user', or give its number`,
+    );
   return found ?? [`user-${key}`, "x", key, "0"];
 }

@@ -26,13 +26,13 @@ function serve(socket: Socket, pages: Pages): void {
     if (request.length > REQUEST_BYTES) return close();
     if (!/\n\r?\n/.test(request)) return;
     socket.off("data", read).off("end", close).pause();
-    answer(pages, request).then((text) => socket.end(text, close), close);
+    respond(pages, request).then((text) => socket.end(text, close), close);
   };
   socket.setEncoding("latin1").on("data", read).on("end", close).on("error", close);
   socket.on("close", () => clearTimeout(timer));
 }
 
-async function answer(pages: Pages, request: string): Promise<string> {
+async function respond(pages: Pages, request: string): Promise<string> {
   const page = pages.get(request.split(/\s+/, 2)[1] ?? "");
   if (page === undefined) return "HTTP/1.1 404 Not Found\r\nConnection: close\r\n\r\n";
   return `HTTP/1.1 200 OK\r\nContent-Type: text/plain; version=0.0.4\r\nConnection: close\r\n\r\n${await page()}`;

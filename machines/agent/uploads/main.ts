@@ -5,11 +5,11 @@ import { VERBS } from "./request";
 import { receive } from "./system/receiver";
 import { send } from "./system/sender";
 
-async function main([program = "", word, ...overwrite]: readonly string[]): Promise<void> {
-  const verb = VERBS.find((one) => one === word);
+async function main([program = "", arg, ...overwrite]: readonly string[]): Promise<void> {
+  const verb = VERBS.find((one) => one === arg);
   if (verb !== undefined) return send(program, verb, overwrite);
-  if (word === "receive") return receive();
-  if (word !== "command")
+  if (arg === "receive") return receive();
+  if (arg !== "command")
     throw new Error(`usage: upload.cjs command | ${VERBS.join("|")} [PATH_TO_OVERWRITE]…`);
   console.log(loaderCommand(readFileSync(program).length));
 }

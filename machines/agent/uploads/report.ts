@@ -1,6 +1,6 @@
 /** The words in which plans and uploads report changes and conflicts. */
 import { sizeOf, sizeText, type UploadManifest } from "../../../lib/contracts/upload-format";
-import type { Merge, Reason, Step } from "./three-way";
+import type { Merge, Reason, PathEdit } from "./three-way";
 
 const REASONS: Readonly<Record<Reason, string>> = {
   changed: "was changed both here and by a task",
@@ -23,8 +23,8 @@ export function shownPath({ name, root }: Pick<UploadManifest, "name" | "root">,
 }
 
 /** Like `2 new files, 1 removed (3.0 MB)`; empty if no file changes. */
-export function changesText(steps: readonly Step[]): string {
-  const files = steps.filter(({ from, to }) => (to?.content ?? from) !== "folder");
+export function changesText(edits: readonly PathEdit[]): string {
+  const files = edits.filter(({ from, to }) => (to?.content ?? from) !== "folder");
   const counts = Object.entries({
     new: files.filter(({ from }) => from === undefined).length,
     changed: files.filter(({ from, to }) => from !== undefined && to !== undefined).length,

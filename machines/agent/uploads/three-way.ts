@@ -36,7 +36,7 @@ export interface Local extends Pick<
 }
 
 /** A change of one path. It is carried out only while the path still has the content `from`. */
-export interface Step {
+export interface PathEdit {
   readonly path: string;
   readonly from?: Content;
   /** Undefined for a removal. */
@@ -60,7 +60,7 @@ export type Reason =
 /** The result of the comparison. */
 export interface Merge {
   /** In the order in which they must be carried out. */
-  readonly steps: readonly Step[];
+  readonly edits: readonly PathEdit[];
   readonly conflicts: ReadonlyMap<string, Reason>;
   /** The record after these edits. */
   readonly record: Uploaded;
@@ -80,7 +80,7 @@ export function merge(local: Local, uploaded: Uploaded, remote: Remote): Merge {
 }
 
 class Comparison implements Merge {
-  public readonly steps: Step[] = [];
+  public readonly edits: PathEdit[] = [];
   public readonly conflicts = new Map<string, Reason>();
   public readonly record: Map<string, UploadEntry>;
   private readonly entries: Uploaded;
@@ -135,7 +135,7 @@ class Comparison implements Merge {
     if (old === undefined || sizeOf(old) === undefined || old === EMPTY_FILE) return;
     this.record.delete(path);
     if (there === undefined || there === "folder") return;
-    this.steps.push({ path, from: there, withdraws: there === old ? "copy" : "changed" });
+    this.edits.push({ path, from: there, withdraws: there === old ? "copy" : "changed" });
     this.planned.set(path, undefined);
   }
 
@@ -265,7 +265,7 @@ class Comparison implements Merge {
   }
 
   private add(path: string, to: UploadEntry | undefined): void {
-    this.steps.push({ path, from: this.look(path), to });
+    this.edits.push({ path, from: this.look(path), to });
     this.planned.set(path, plain(to?.content));
   }
 

@@ -1,6 +1,6 @@
 import type { FixedAddress } from "../../../lib/contracts/address-format";
 import type { Paths } from "../../runtime/model/paths";
-import type { Launcher } from "../daemon/part";
+import type { Launcher } from "../daemon/controller";
 import { otherMasters, Poll } from "../daemon/poll";
 import { amendedNames, amendmentFile, readAmendment } from "../model/amendment";
 import { isDamaged } from "../model/damage";
@@ -11,7 +11,7 @@ import { type Assignment, assignmentsText, merged, parseAssignments, withNames }
 const MESOS_GRACE_SEC = 3;
 
 /** Seconds between two requests to the other masters: usually, and while a service lacks its address. */
-const ASK_SEC = { usual: 60, lacking: 2 };
+const POLL_SEC = { usual: 60, lacking: 2 };
 
 /**
  * The address of each service. The launcher that agents follow chooses new ones, and all masters copy them from each other. So a replaced
@@ -48,7 +48,7 @@ export class AddressBook {
   }
 
   /** @returns the same list for as long as nothing changes; undefined while it may lack an address that agents have */
-  public step(mayChoose: boolean): readonly Assignment[] | undefined {
+  public reconcile(mayChoose: boolean): readonly Assignment[] | undefined {
     const [{ host }, { poll }] = [this.launcher, this];
     const others = otherMasters(host);
     if (others.length === 0) poll.repeat(0, () => undefined);
@@ -59,9 +59,9 @@ export class AddressBook {
       this.lacking = [];
     }
     if (this.known !== before) this.save();
-    const pauseSec = this.lacking.length > 0 ? ASK_SEC.lacking : ASK_SEC.usual;
-    if (others.length > 0) poll.repeat(pauseSec, () => this.ask(others));
-    return !poll.hasAnswers || this.lacking.length > 0 ? undefined : this.known;
+    const pauseSec = this.lacking.length > 0 ? POLL_SEC.lacking : POLL_SEC.usual;
+    if (others.length > 0) poll.repeat(pauseSec, () => this.fetchFrom(others));
+    return !poll.hasResponses || this.lacking.length > 0 ? undefined : this.known;
   }
 
   /** Drops the addresses that deploys have taken away, and returns the names that lack one. */
@@ -79,7 +79,7 @@ export class AddressBook {
     return [...this.declared.keys()].filter((name) => !names.has(name));
   }
 
-  private async ask(others: readonly string[]): Promise<void> {
+  private async fetchFrom(others: readonly string[]): Promise<void> {
     const { host } = this.launcher;
     const texts = await Promise.all(others.map((one) => host.mesos.read(one, `/assets/${ADDRESSES_ASSET}`)));
     this.known = [...this.known, ...parseAssignments(texts.join("\n"))];

@@ -2,7 +2,7 @@
 import { ADDRESSES, type ServiceAddress } from "../../runtime/feed/network-tables";
 import { isName } from "../../runtime/model/ids";
 import { type Task } from "../../runtime/model/view";
-import type { Launcher, Part, Update } from "../daemon/part";
+import type { Launcher, Controller, Update } from "../daemon/controller";
 import type { TopicWriter } from "../feed/broadcast";
 import { leavingFrameworks } from "../routes/marks";
 import { AddressBook } from "./address-book";
@@ -15,7 +15,7 @@ const NO_ROWS = new Map<string, ServiceAddress>();
 /** The states from which no task returns. One that is lost or unreachable may. */
 const ENDS = ["TASK_FINISHED", "TASK_FAILED", "TASK_KILLED"];
 
-export class AddressPublisher implements Part {
+export class AddressPublisher implements Controller {
   private readonly book: AddressBook;
   private readonly replicas: Replicas;
   private rows = NO_ROWS;
@@ -45,9 +45,9 @@ export class AddressPublisher implements Part {
     this.launcher.wake();
   }
 
-  public step(): undefined {
+  public reconcile(): undefined {
     const { writer, replicas } = this;
-    const assignments = this.book.step(writer.isWanted);
+    const assignments = this.book.reconcile(writer.isWanted);
     // Standbys follow too: a new leader needs the tasks of the agents that it lacks.
     if (assignments?.length !== 0) replicas.follow(this.launcher.view);
     const live = !writer.isWanted ? undefined : assignments?.length === 0 ? [] : replicas.live;

@@ -2,7 +2,7 @@ import type { Requests } from "../../protocol/requests";
 import { checkAgents } from "../commands/agents/check-agents";
 import { drainAgent, relieveAgent, reuseAgent } from "../commands/agents/drains";
 import { leadsNow, requireName } from "../commands/command";
-import { imageStoreHandlers } from "../commands/images/keep-images";
+import { imageStoreHandlers } from "../commands/images/retain-images";
 import { listImages } from "../commands/images/list-images";
 import { listPins } from "../commands/images/list-pins";
 import { setImage } from "../commands/images/set-image";

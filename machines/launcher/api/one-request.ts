@@ -8,8 +8,8 @@ import { ApiSession } from "./session";
 /** `bin/api` with arguments, for people and scripts on a master. It prints each event and then the result, as lines of JSON. */
 export const oneRequest: Command = {
   usage: "REQUEST [NAME=VALUE]…",
-  accepts: ([, ...words]) => words.every((word) => word.includes("=")),
-  async run(context, [request, ...words]) {
+  accepts: ([, ...args]) => args.every((arg) => arg.includes("=")),
+  async run(context, [request, ...args]) {
     let failure: Failure | undefined;
     const write = (line: string): void => {
       const message = parseJson<LauncherMessage>(line) ?? {};
@@ -20,7 +20,7 @@ export const oneRequest: Command = {
     };
     const session = new ApiSession(context, context.launcher, HANDLERS, { write });
     session.receive(
-      JSON.stringify({ id: 1, format: FORMAT, request, params: Object.fromEntries(words.map(parameterOf)) }),
+      JSON.stringify({ id: 1, format: FORMAT, request, params: Object.fromEntries(args.map(parameterOf)) }),
     );
     await session.settled();
     if (failure !== undefined) throw failure;
@@ -28,7 +28,7 @@ export const oneRequest: Command = {
 };
 
 /** A value is JSON, or else a text. */
-function parameterOf(word: string): [string, unknown] {
-  const at = word.indexOf("=");
-  return [word.slice(0, at), parseJson(word.slice(at + 1)) ?? word.slice(at + 1)];
+function parameterOf(arg: string): [string, unknown] {
+  const at = arg.indexOf("=");
+  return [arg.slice(0, at), parseJson(arg.slice(at + 1)) ?? arg.slice(at + 1)];
 }

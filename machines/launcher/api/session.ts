@@ -45,8 +45,8 @@ export class ApiSession implements Session {
     if ("cancel" in message) return void this.cancelled.add(message.id);
     if (this.seen.has(message.id)) return;
     this.seen.add(message.id);
-    const answered: Promise<void> = this.answer(message).then(() => void this.running.delete(answered));
-    this.running.add(answered);
+    const responded: Promise<void> = this.respond(message).then(() => void this.running.delete(responded));
+    this.running.add(responded);
   }
 
   public async end(): Promise<void> {
@@ -59,11 +59,11 @@ export class ApiSession implements Session {
     await Promise.all(this.running);
   }
 
-  private async answer(message: RequestMessage): Promise<void> {
+  private async respond(message: RequestMessage): Promise<void> {
     const { id } = message;
     const params = (message.params ?? {}) as never;
     try {
-      const request = this.nameOf(message);
+      const request = this.requestName(message);
       const handler = this.handlers[request] as Handler<RequestName>;
       if (this.peer.decline !== undefined && !handler.isHosted?.(this.host, params)) {
         this.isOpen = false;
@@ -80,7 +80,7 @@ export class ApiSession implements Session {
     }
   }
 
-  private nameOf({ format, request }: RequestMessage): RequestName {
+  private requestName({ format, request }: RequestMessage): RequestName {
     if (format !== FORMAT) throw new Refusal("other-format", FORMAT_REFUSAL);
     const names = Object.keys(this.handlers) as RequestName[];
     const name = names.find((one) => request === one || request === (FORMER_NAMES[one] ?? one));

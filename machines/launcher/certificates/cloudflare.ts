@@ -19,13 +19,13 @@ interface Entry {
   readonly content?: string;
 }
 
-interface Answer {
+interface ApiResponse {
   readonly success?: boolean;
   readonly errors?: readonly { readonly message: string }[];
   readonly result: readonly Entry[];
 }
 
-type Ask = (method: string, path: string, body?: object) => Promise<readonly Entry[]>;
+type ApiCall = (method: string, path: string, body?: object) => Promise<readonly Entry[]>;
 
 /**
  * Carries out a call of lego: `present` or `cleanup`, the name of the record, and its value.
@@ -39,27 +39,27 @@ export async function changeRecord(
 ): Promise<void> {
   const name = fqdn.replace(/\.$/, "");
   const records = `/zones/${await zoneOf(name, client(processes, variables, "ZONE"))}/dns_records`;
-  const ask = client(processes, variables, "DNS");
-  const found = await ask("GET", `${records}?type=TXT&name=${encodeURIComponent(name)}`);
+  const request = client(processes, variables, "DNS");
+  const found = await request("GET", `${records}?type=TXT&name=${encodeURIComponent(name)}`);
   const ours = found.filter(({ content }) => content?.replace(/"/g, "") === value);
-  if (action === "cleanup") for (const { id } of ours) await ask("DELETE", `${records}/${id}`);
+  if (action === "cleanup") for (const { id } of ours) await request("DELETE", `${records}/${id}`);
   else if (ours.length === 0)
-    await ask("POST", records, { type: "TXT", name, content: `"${value}"`, ttl: TTL_SEC });
+    await request("POST", records, { type: "TXT", name, content: `"${value}"`, ttl: TTL_SEC });
 }
 
 /** The id of the innermost zone that has this name. */
-async function zoneOf(name: string, ask: Ask): Promise<string> {
+async function zoneOf(name: string, request: ApiCall): Promise<string> {
   for (let domain = name; domain.includes("."); domain = domain.replace(/^[^.]*\./, "")) {
     const [zone] = domain.startsWith("_")
       ? []
-      : await ask("GET", `/zones?name=${encodeURIComponent(domain)}`);
+      : await request("GET", `/zones?name=${encodeURIComponent(domain)}`);
     if (zone !== undefined) return zone.id;
   }
   throw new Error(`Cloudflare has no zone for ${name} that the token may read`);
 }
 
 /** curl follows the host's proxy. It gets the token on its input, where other processes do not see it. */
-function client(processes: Processes, variables: Variables, purpose: "ZONE" | "DNS"): Ask {
+function client(processes: Processes, variables: Variables, purpose: "ZONE" | "DNS"): ApiCall {
   const setting = (name: string) => variables[`CLOUDFLARE_${name}`] ?? variables[`CF_${name}`];
   const token = setting(`${purpose}_API_TOKEN`) ?? setting("DNS_API_TOKEN");
   const [email, key] = [setting("EMAIL") ?? setting("API_EMAIL"), setting("API_KEY")];
@@ -72,10 +72,12 @@ function client(processes: Processes, variables: Variables, purpose: "ZONE" | "D
       ...["--url", `${setting("BASE_URL") ?? API}${path}`],
     ];
     const { stdout, stderr } = await processes.run("curl", args, { input });
-    const answer = parseJson<Answer>(stdout);
-    if (answer?.success) return answer.result;
-    if (answer?.errors === undefined)
+    const response = parseJson<ApiResponse>(stdout);
+    if (response?.success) return response.result;
+    if (response?.errors === undefined)
       throw new Error(`Cloudflare does not answer: ${stderr.trim() || "got no JSON"}`);
-    throw new Error(`Cloudflare answers: ${answer.errors.map(({ message }) => message).join(", ")}; ${FIX}`);
+    throw new Error(
+      `Cloudflare answers: ${response.errors.map(({ message }) => message).join(", ")}; ${FIX}`,
+    );
   };
 }

@@ -6,17 +6,17 @@ import { dirname } from "node:path";
 import { MESOS_MASTER_PORT } from "../../../lib/contracts/ports";
 import { pathsOf } from "../../runtime/model/paths";
 import { parseSettings } from "../../runtime/model/settings";
-import { askMesos } from "../../runtime/system/mesos-http";
+import { callMesos } from "../../runtime/system/mesos-http";
 import type { Host } from "../../runtime/system/ports";
 import { nodeHost } from "../system/node-host";
 import { savedCertificates } from "./chains";
 import { changeRecord } from "./cloudflare";
-import { Keeper, uncertified } from "./keeper";
+import { CertificateController, uncertified } from "./controller";
 import { Master } from "./master";
 
 const COMMANDS: Readonly<Record<string, (master: Master) => unknown>> = {
   /** The main process of mesos-certificates.service. */
-  keep: (master) => new Keeper(master, () => fetchOthers(master.host)).run(),
+  keep: (master) => new CertificateController(master, () => fetchOthers(master.host)).run(),
   /** Reads the lines that a destroy has saved. */
   async restore(master) {
     let lines = "";
@@ -31,10 +31,10 @@ async function fetchOthers(host: Host): Promise<Buffer[]> {
   const settings = parseSettings(host.files.read(`${dirname(host.paths.facts)}/node.env`));
   const masters = settings.MASTERS?.match(/\S+/g) ?? [];
   const path = "/assets/cdktf-mesos/certificates";
-  const ask = (one: string) =>
-    askMesos(host, { endpoint: `${one}:${MESOS_MASTER_PORT}`, path, as: "operator" });
-  const answers = await Promise.all(masters.filter((one) => one !== host.address).map(ask));
-  return answers.flatMap((answer) => (answer?.status === 200 ? [answer.body] : []));
+  const fetchFrom = (one: string) =>
+    callMesos(host, { endpoint: `${one}:${MESOS_MASTER_PORT}`, path, as: "operator" });
+  const responses = await Promise.all(masters.filter((one) => one !== host.address).map(fetchFrom));
+  return responses.flatMap((response) => (response?.status === 200 ? [response.body] : []));
 }
 
 const log = (line: string): void => void process.stderr.write(`certificates: ${line}\n`);

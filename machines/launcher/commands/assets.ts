@@ -3,7 +3,7 @@ import { dirname } from "node:path";
 import { MESOS_MASTER_PORT } from "../../../lib/contracts/ports";
 import { parseJson } from "../../runtime/model/definition";
 import type { Host } from "../../runtime/system/ports";
-import { holding } from "./command";
+import { withNamedLock } from "./command";
 
 /** A deploy runs several commands at once. One could overwrite another's entry in the list, or remove the folder that it has just made. */
 const LOCK = "assets";
@@ -20,10 +20,10 @@ const isLinkOf = (name: string) => (path: string) => path.endsWith(`/assets/${na
 /** Serves a file or a folder. The result is false if the master does not answer, or the link cannot be made. */
 export async function linkAsset(host: Host, name: string, path: string): Promise<boolean> {
   if (madeOn(host).some((one) => isLinkOf(name)(one) && host.files.exists(one))) return true;
-  const answer = await host.mesos.read(`${host.address}:${MESOS_MASTER_PORT}`, "/flags");
-  const webUi = parseJson<{ flags?: { webui_dir?: string } }>(answer)?.flags?.webui_dir ?? "";
+  const response = await host.mesos.read(`${host.address}:${MESOS_MASTER_PORT}`, "/flags");
+  const webUi = parseJson<{ flags?: { webui_dir?: string } }>(response)?.flags?.webui_dir ?? "";
   if (!/^\/./.test(webUi)) return false;
-  return holding(host, LOCK, () => addLink(host, `${webUi}/assets`, name, path));
+  return withNamedLock(host, LOCK, () => addLink(host, `${webUi}/assets`, name, path));
 }
 
 async function addLink(host: Host, assets: string, name: string, path: string): Promise<boolean> {
@@ -54,7 +54,7 @@ export function unlinkAssets(host: Host): Promise<void> {
 
 async function unlink(host: Host, isMeant: (path: string) => boolean): Promise<void> {
   if (madeOn(host).length === 0) return;
-  await holding(host, LOCK, async () => {
+  await withNamedLock(host, LOCK, async () => {
     const made = madeOn(host);
     for (const link of made.filter(isMeant)) host.files.remove(link);
     // It refuses the links of other assets, and folders that are not empty.

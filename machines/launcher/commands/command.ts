@@ -65,12 +65,12 @@ export function requireName(name = ""): string {
 const LOCK_SEC = 900;
 
 /** Allows one change at a time of a service or job. A command keeps running when its client is gone, so the next one may meet it. */
-export function changing<T>(host: Host, name: string, change: () => Promise<T>): Promise<T> {
+export function withTaskLock<T>(host: Host, name: string, change: () => Promise<T>): Promise<T> {
   return locked(host, serviceLock(host.paths, name), name, change);
 }
 
 /** The same for something that all services share, such as `images`. */
-export function holding<T>(host: Host, name: string, change: () => Promise<T>): Promise<T> {
+export function withNamedLock<T>(host: Host, name: string, change: () => Promise<T>): Promise<T> {
   return locked(host, `${host.paths.run}/${name}.lock`, name, change);
 }
 

@@ -8,7 +8,7 @@ import { type Context, Failure } from "./command";
 /** Number of frameworks that are torn down at the same time. */
 const AT_ONCE = 16;
 /** Time for which other hosts leave the tasks to the leading one, which would restart them until the command has run there too. */
-const LEADERS_TURN_SEC = 3;
+const LEADER_FIRST_SEC = 3;
 const QUICK_LOOK_SEC = 0.125;
 const SLOW_LOOK_SEC = 1;
 /** How long a command waits for the grace period of a task. */
@@ -111,7 +111,7 @@ export async function awaitAllGone(
     if (settled >= periods.ANSWER_SEC || waited >= periods.SETTLE_SEC + periods.ANSWER_SEC)
       return view.leader && left;
 
-    const mayEnd = isLeading || waited >= LEADERS_TURN_SEC;
+    const mayEnd = isLeading || waited >= LEADER_FIRST_SEC;
     const isFirstTry = mayEnd && ended.add(left);
     if (mayEnd) await endRemainders(context, view, left);
     const isQuick = isFirstTry || (!mayEnd && left.length > 0);
@@ -176,8 +176,8 @@ async function tearDown(context: Context, leader: Leader, frameworks: readonly s
   const failed: string[] = [];
   for (let from = 0; from < frameworks.length; from += AT_ONCE) {
     const some = frameworks.slice(from, from + AT_ONCE);
-    const answers = await Promise.all(some.map((one) => context.mesos.tearDown(leader.endpoint, one)));
-    failed.push(...some.filter((_, index) => !answers[index]));
+    const results = await Promise.all(some.map((one) => context.mesos.tearDown(leader.endpoint, one)));
+    failed.push(...some.filter((_, index) => !results[index]));
   }
   return failed;
 }

@@ -24,8 +24,8 @@ export const fetchSecrets: Command = {
 
     const role = roleOf(definition);
     if (role === undefined) return context.print(`${JSON.stringify(definition)}\n`);
-    const answer = await assumeRole(aws, role, sessionOf(declared.task_id?.value) ?? name);
-    if ("problem" in answer) throw new Failure(answer.problem);
+    const response = await assumeRole(aws, role, sessionOf(declared.task_id?.value) ?? name);
+    if ("problem" in response) throw new Failure(response.problem);
     context.print(`${JSON.stringify(withRole(definition, role, access.region))}\n`);
   },
 };

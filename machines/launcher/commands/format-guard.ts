@@ -29,7 +29,7 @@ export const FOR_OLDER_DEPLOYS: Commands = Object.fromEntries(
 
 /** Makes a command of deploys refuse a caller that does not pass `FORMAT_OPTION`. Every request has a guard of its own. */
 export function withFormatGuard(command: Command): Command {
-  const own = (args: readonly string[]): string[] => args.filter((word) => word !== FORMAT_OPTION);
+  const own = (args: readonly string[]): string[] => args.filter((arg) => arg !== FORMAT_OPTION);
   return {
     usage: `${command.usage} ${FORMAT_OPTION}`.trim(),
     // The refusal says more than the usage would.

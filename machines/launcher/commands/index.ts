@@ -3,7 +3,7 @@ import { drainAgent, relieveAgent, reuseAgent } from "./agents/drains";
 import type { Command, Commands, Context } from "./command";
 import { fetchSecrets } from "./fetch-secrets";
 import { FOR_OLDER_DEPLOYS, withFormatGuard } from "./format-guard";
-import { keepImages } from "./images/keep-images";
+import { imageStoreCommand } from "./images/retain-images";
 import { installLauncher } from "./install/install-launcher";
 import { REMOVE_JOB } from "./jobs/remove-job";
 import { status } from "./reports/status";
@@ -26,7 +26,7 @@ export const COMMANDS: Commands = {
   "drain-agent": forAddress(drainAgent),
   "fetch-secrets": fetchSecrets,
   "install-launcher": installLauncher(() => COMMANDS),
-  "keep-images": withFormatGuard(keepImages(nodeLargeFiles())),
+  "keep-images": withFormatGuard(imageStoreCommand(nodeLargeFiles())),
   "relieve-agent": forAddress(relieveAgent),
   "remove-job": REMOVE_JOB,
   "reuse-agent": forAddress(reuseAgent),

@@ -13,8 +13,8 @@ import type { Removed } from "../model/removals";
 export type { Claim, Kind, Owner };
 
 /** Parses a stack like `ID/STACK`; undefined for any other text. */
-export function parseOwner(word = ""): Owner | undefined {
-  const [, id, stack] = /^([\w-]*)\/([\w.-]+)$/.exec(word) ?? [];
+export function parseOwner(text = ""): Owner | undefined {
+  const [, id, stack] = /^([\w-]*)\/([\w.-]+)$/.exec(text) ?? [];
   return id === undefined || stack === undefined ? undefined : { id, stack };
 }
 

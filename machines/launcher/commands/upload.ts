@@ -6,7 +6,7 @@ import { parseJson, type TaskInfo, type Variable } from "../../runtime/model/def
 import type { Host } from "../../runtime/system/ports";
 import type { Handler } from "../api/handler";
 import { storeArchive } from "../model/task-files";
-import { changing, Failure, requireName } from "./command";
+import { withTaskLock, Failure, requireName } from "./command";
 
 interface Sender {
   readonly name: string;
@@ -57,7 +57,7 @@ export function withUpload(
       throw new Failure(`${name}: this master has lost its secrets, as at a reboot; deploy again`);
     return { ...upload, secrets: { ...upload.secrets, ...staged } };
   };
-  return changing(host, name, () => install(whole).finally(() => dropStagedSecrets(host, installation)));
+  return withTaskLock(host, name, () => install(whole).finally(() => dropStagedSecrets(host, installation)));
 }
 
 export function requireGeneration(generation: number): number {

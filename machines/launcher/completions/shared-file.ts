@@ -54,7 +54,10 @@ export function sharedLine(topic: "jobs" | "removals" | "scales", entries: reado
 }
 
 /** The entries in that line of all other masters that answer. */
-export async function askOthers<Entry>(host: Host, topic: "jobs" | "removals" | "scales"): Promise<Entry[]> {
+export async function queryOthers<Entry>(
+  host: Host,
+  topic: "jobs" | "removals" | "scales",
+): Promise<Entry[]> {
   const lines = (await fetchShared(host, otherLaunchers(host))).flatMap((text = "") => text.split("\n"));
   const own = lines.filter((line) => line.startsWith(`${topic} `));
   return own.flatMap((line) => parseJson<Entry[]>(line.slice(topic.length)) ?? []);

@@ -3,7 +3,7 @@
  *
  * @see https://github.com/apache/mesos/blob/1.11.0/src/cli/execute.cpp
  */
-import type { Update } from "./part";
+import type { Update } from "./controller";
 
 export type Status = Pick<Update, "state" | "reason" | "message" | "healthy" | "limitation">;
 

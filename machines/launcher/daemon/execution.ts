@@ -3,7 +3,7 @@ import type { Host, RunningProcess } from "../../runtime/system/ports";
 import { forMesos } from "../services/container-start";
 import { DISCONNECTED, type Status, SUBMITTED, SUBSCRIBED } from "./execute-output";
 import { startExecute, UPDATE_END_SEC } from "./mesos-execute";
-import type { LaunchRequest, LaunchResult, Update } from "./part";
+import type { LaunchRequest, LaunchResult, Update } from "./controller";
 
 export interface ExecutionListener {
   /** Called once, when it stops looking for an offer. */
@@ -55,7 +55,7 @@ export class Execution {
   }
 
   /** Ends the process once it is useless. Otherwise it would look for a lost leader, or wait for a lost task, forever. */
-  public step({ leader, frameworks }: View): void {
+  public reconcile({ leader, frameworks }: View): void {
     const { clock, periods } = this.host;
     if (leader !== undefined && leader.id !== this.request.leader.id) return this.giveUp("cancelled");
     // The view may list the task before we have read the output that reports its submission.

@@ -3,7 +3,7 @@ import { offersLock } from "../../runtime/model/paths";
 import type { Host } from "../../runtime/system/ports";
 import { Execution } from "./execution";
 import type { Frameworks } from "./frameworks";
-import type { Launcher, LaunchRequest, LaunchResult, RunResult, Update } from "./part";
+import type { Launcher, LaunchRequest, LaunchResult, RunResult, Update } from "./controller";
 
 /** Time to wait for a manual command that looks for an offer, before the request is checked again. */
 const LOCK_SEC = 60;
@@ -29,8 +29,8 @@ export class Launches {
     private readonly frameworks: Frameworks,
   ) {}
 
-  public step(): void {
-    for (const execution of this.running) execution.step(this.launcher.view);
+  public reconcile(): void {
+    for (const execution of this.running) execution.reconcile(this.launcher.view);
   }
 
   public update(update: Update): void {
@@ -38,7 +38,7 @@ export class Launches {
   }
 
   public launch(request: LaunchRequest): Promise<LaunchResult> {
-    const result = this.queue.then(() => this.inTurn(request));
+    const result = this.queue.then(() => this.withOffersLock(request));
     this.queue = result.catch(() => undefined);
     return result;
   }
@@ -78,7 +78,7 @@ export class Launches {
     return this.launcher.leads && this.hasSameLeader(request) && request.isStillWanted();
   }
 
-  private async inTurn(request: LaunchRequest): Promise<LaunchResult> {
+  private async withOffersLock(request: LaunchRequest): Promise<LaunchResult> {
     const { files, paths } = this.host;
     while (this.isWanted(request)) {
       const release = await files.lock(offersLock(paths), LOCK_SEC);

@@ -23,10 +23,10 @@ export class Leftovers {
   }
 
   public get exist(): boolean {
-    return this.goneAt === Infinity || this.watcher.askedAt < this.goneAt;
+    return this.goneAt === Infinity || this.watcher.requestedAt < this.goneAt;
   }
 
-  public step(owns: (name: string) => boolean): void {
+  public reconcile(owns: (name: string) => boolean): void {
     const { clock, periods } = this.host;
     const { view, age } = this.watcher;
     if (this.goneAt !== Infinity) return;

@@ -1,35 +1,35 @@
 import { hostOf } from "../../runtime/model/mesos-json";
 import type { Host } from "../../runtime/system/ports";
-import type { Launcher } from "./part";
+import type { Launcher } from "./controller";
 
 /** A query that a master sends to the others regularly, and after each election. */
 export class Poll {
   /** When they have last responded, by `Clock.elapsed`, and under which leader. */
-  private answered?: { readonly at: number; readonly leader?: string };
-  private isAsking = false;
+  private responded?: { readonly at: number; readonly leader?: string };
+  private isQuerying = false;
 
   constructor(private readonly launcher: Pick<Launcher, "host" | "view">) {}
 
   /** Whether they have responded since the last election. */
   public get isCurrent(): boolean {
-    return this.answered !== undefined && this.answered.leader === this.launcher.view.leader?.id;
+    return this.responded !== undefined && this.responded.leader === this.launcher.view.leader?.id;
   }
 
-  public get hasAnswers(): boolean {
-    return this.answered !== undefined;
+  public get hasResponses(): boolean {
+    return this.responded !== undefined;
   }
 
   /** Queries in the background, if that is due. The callback returns nothing if it has no peers. */
-  public repeat(pauseSec: number, ask: () => Promise<unknown> | undefined): void {
+  public repeat(pauseSec: number, query: () => Promise<unknown> | undefined): void {
     const { host, view } = this.launcher;
-    if (this.isAsking || (this.isCurrent && host.clock.elapsed() - (this.answered?.at ?? 0) < pauseSec))
+    if (this.isQuerying || (this.isCurrent && host.clock.elapsed() - (this.responded?.at ?? 0) < pauseSec))
       return;
     const done = (): void => {
-      this.answered = { at: host.clock.elapsed(), leader: view.leader?.id };
-      this.isAsking = false;
+      this.responded = { at: host.clock.elapsed(), leader: view.leader?.id };
+      this.isQuerying = false;
     };
-    this.isAsking = true;
-    if (ask()?.then(done) === undefined) done();
+    this.isQuerying = true;
+    if (query()?.then(done) === undefined) done();
   }
 }
 

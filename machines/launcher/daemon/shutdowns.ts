@@ -5,7 +5,7 @@ import type { Host } from "../../runtime/system/ports";
 import { stoppedFile } from "../commands/services/service-files";
 
 /** The longest pause between two queries to an agent, in seconds. */
-const ASK_SEC = 0.5;
+const POLL_SEC = 0.5;
 
 /** An agent that fails to answer this often in a row delays nothing any longer. */
 const MOST_MISSES = 3;
@@ -50,7 +50,7 @@ export class Shutdowns {
     const began = clock.elapsed();
     // Quick misses in a row would not show that the agent is gone.
     const pause = (misses: number): Promise<void> =>
-      clock.sleep(misses > 0 ? ASK_SEC : nextLookSec(clock.elapsed() - began, ASK_SEC));
+      clock.sleep(misses > 0 ? POLL_SEC : nextLookSec(clock.elapsed() - began, POLL_SEC));
     for (let misses = 0; tasks.some((task) => this.stopping.has(task)); await pause(misses)) {
       const state = await mesos.agentState(endpoint);
       misses = state === undefined ? misses + 1 : 0;

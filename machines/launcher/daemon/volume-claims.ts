@@ -22,7 +22,7 @@ export class VolumeClaims {
 
   /** A task that must not run beside this one, and is being started. */
   public rivalOf(task: TaskId, use: VolumeUse): string | undefined {
-    this.step();
+    this.prune();
     const rival = [...this.claims].find(
       (other) =>
         other.task.replica !== task.replica && isRival(use, other.task.service, [...other.use.keys()]),
@@ -49,7 +49,7 @@ export class VolumeClaims {
   }
 
   /** Forgets the claims of tasks that the leader lists, or has never received. */
-  public step(): void {
+  public prune(): void {
     const { host, view } = this.launcher;
     for (const claim of this.claims) {
       const { submitted } = claim;

@@ -12,13 +12,13 @@ export class Watcher {
   public view: View;
   public state?: MasterState;
   /** When that view was requested, by `Clock.elapsed`. */
-  public askedAt = -Infinity;
+  public requestedAt = -Infinity;
   public readonly imageChecks: ImageChecks;
   private readonly shutdowns: Shutdowns;
   /** The view of `state` alone. Its lists stay the same objects while Mesos' state does, so controllers can skip their work. */
   private listed: View;
   private waiting: ((view: View) => void)[] = [];
-  private isAsking = false;
+  private isFetching = false;
   private restsUntil = 0;
   private next?: { readonly at: number; readonly cancel: () => void };
 
@@ -33,42 +33,42 @@ export class Watcher {
 
   /** Seconds since the view was requested. */
   public get age(): number {
-    return this.host.clock.elapsed() - this.askedAt;
+    return this.host.clock.elapsed() - this.requestedAt;
   }
 
   /** A view that is requested from the leader after this call. */
   public refresh(): Promise<View> {
     return new Promise((done) => {
       this.waiting.push(done);
-      this.keepYoungerThan(0);
+      this.refreshAtAge(0);
     });
   }
 
   /** Refreshes when the view has this age, or earlier if that is planned already. */
-  public keepYoungerThan(seconds: number): void {
+  public refreshAtAge(seconds: number): void {
     const { clock } = this.host;
-    const at = Math.max(this.askedAt + seconds, this.restsUntil);
-    if (this.isAsking || (this.next !== undefined && this.next.at <= at)) return;
+    const at = Math.max(this.requestedAt + seconds, this.restsUntil);
+    if (this.isFetching || (this.next !== undefined && this.next.at <= at)) return;
     this.next?.cancel();
-    this.next = { at, cancel: clock.after(Math.max(at - clock.elapsed(), 0), () => void this.ask()) };
+    this.next = { at, cancel: clock.after(Math.max(at - clock.elapsed(), 0), () => void this.fetchState()) };
   }
 
-  private async ask(): Promise<void> {
+  private async fetchState(): Promise<void> {
     const { clock, mesos, periods } = this.host;
     const [began, now, waiting] = [clock.elapsed(), clock.now(), this.waiting.splice(0)];
     this.next = undefined;
-    this.isAsking = true;
+    this.isFetching = true;
     const state = await mesos.state(this.state);
     // A task without a status takes its time from the request.
     const isSame = state === this.state && this.listed.tasks.every(({ startedAt }) => startedAt > 0);
     this.listed = isSame ? { ...this.listed, askedAt: now } : viewOf(state, now);
     this.state = state;
     this.view = this.shutdowns.addTo(this.imageChecks.addTo(this.listed));
-    this.askedAt = began;
-    this.isAsking = false;
+    this.requestedAt = began;
+    this.isFetching = false;
     const rest = Math.min(Math.max(REST.factor * (clock.elapsed() - began), REST.least), REST.most);
     this.restsUntil = clock.elapsed() + rest;
-    this.keepYoungerThan(this.waiting.length > 0 ? 0 : periods.VIEW_SEC);
+    this.refreshAtAge(this.waiting.length > 0 ? 0 : periods.VIEW_SEC);
     this.onView();
     for (const done of waiting) done(this.view);
   }

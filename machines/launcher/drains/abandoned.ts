@@ -1,8 +1,8 @@
 import type { AgentJson } from "../../runtime/model/mesos-json";
 import { reuse } from "../commands/agents/drains";
 import type { Context } from "../commands/command";
-import type { Launcher, Part } from "../daemon/part";
-import { askToDrain } from "./drain";
+import type { Launcher, Controller } from "../daemon/controller";
+import { requestDrain } from "./drain";
 
 /** An agent that gets no tasks. Times are by `Clock.elapsed`. */
 interface Closed {
@@ -16,7 +16,7 @@ interface Closed {
  * Undoes the drains that no command finishes. The command may have run on any master, and gone with it. But each of its phases has a time
  * limit, so the leader's state shows when it is overdue.
  */
-export class AbandonedDrains implements Part {
+export class AbandonedDrainController implements Controller {
   private closed = new Map<string, Closed>();
 
   constructor(
@@ -24,7 +24,7 @@ export class AbandonedDrains implements Part {
     private readonly context: Context,
   ) {}
 
-  public step(): undefined {
+  public reconcile(): undefined {
     const { host, state, view, leads } = this.launcher;
     const { clock, periods, files, paths } = host;
     const [now, before] = [clock.elapsed(), this.closed];
@@ -50,7 +50,7 @@ export class AbandonedDrains implements Part {
     context.log(`no command finishes the drain of ${hostname}, so it gets tasks again`);
     // Mesos cannot cancel a drain, but it can end one without forgetting the agent.
     if (drain?.state === "DRAINING") {
-      await askToDrain(context, id, false);
+      await requestDrain(context, id, false);
       await context.clock.sleep(context.periods.VIEW_SEC);
     }
     await reuse(context, id);

@@ -21,7 +21,7 @@ export async function removeAgent(host: Host, address: string, agent: string): P
   // An earlier call may have succeeded though its answer was late.
   const succeeds = (call: () => Promise<boolean>): Promise<boolean> =>
     insist(host, async () => (await call()) || isGone(await host.mesos.state(), agent));
-  if (!(await succeeds(() => askToDrain(host, agent))))
+  if (!(await succeeds(() => requestDrain(host, agent))))
     host.log(`the leading master does not drain ${address}`);
   else if (await awaitDrained(host, agent)) return;
   else host.log(`${address} is not empty after ${host.periods.DRAIN_SEC}s`);
@@ -32,7 +32,7 @@ export async function removeAgent(host: Host, address: string, agent: string): P
 }
 
 /** @param isForGood whether Mesos forgets the agent once it is empty */
-export function askToDrain({ mesos, periods }: Host, agent: string, isForGood = true): Promise<boolean> {
+export function requestDrain({ mesos, periods }: Host, agent: string, isForGood = true): Promise<boolean> {
   const fields = { max_grace_period: { seconds: periods.GRACE_SEC }, mark_gone: isForGood };
   return mesos.changeAgent("DRAIN_AGENT", agent, fields);
 }
@@ -52,7 +52,7 @@ async function awaitDrained(host: Host, agent: string): Promise<boolean> {
     const seconds = clock.elapsed() - begin;
     if (seconds >= periods.DRAIN_SEC) return false;
     const isUsed = state?.frameworks?.some(({ tasks = [] }) => tasks.some((task) => task.slave_id === agent));
-    if (state !== undefined && !isUsed) await askToDrain(host, agent);
+    if (state !== undefined && !isUsed) await requestDrain(host, agent);
     // Until then, a launcher may take the frameworks over, and learn how their tasks have ended.
     else if (seconds >= periods.ORPHAN_SEC) await endAbandoned(host, state, agent);
     await clock.sleep(PAUSE_SEC);

@@ -1,7 +1,7 @@
 import { labelIn } from "../../runtime/model/definition";
 import { parseTaskId } from "../../runtime/model/ids";
 import type { AgentJson, Amounts, MasterState, TaskJson } from "../../runtime/model/mesos-json";
-import { ROUNDING } from "../model/room";
+import { ROUNDING } from "../model/capacity";
 
 export interface Movable {
   readonly replica: string;
@@ -13,7 +13,7 @@ export interface Movable {
 type Placed = TaskJson & { readonly framework: string };
 
 /** The free resources of another agent, and the services that it runs. */
-interface Room {
+interface Capacity {
   readonly free: Map<string, number>;
   readonly services: Set<string>;
 }
@@ -26,14 +26,14 @@ export function movableTasks({ slaves = [], frameworks = [] }: MasterState, agen
     .filter(({ state }) => /STAGING|STARTING|RUNNING/.test(state));
   const tasksOn = Map.groupBy(placed, (task) => task.slave_id);
   const others = slaves.filter(({ id, active }) => active && id !== agent);
-  const rooms = others.map((other) => roomOf(other, tasksOn.get(other.id) ?? []));
+  const capacities = others.map((other) => capacityOf(other, tasksOn.get(other.id) ?? []));
   const own = (tasksOn.get(agent) ?? []).filter(({ labels }) => labelIn(labels, "definition") !== undefined);
   const movable: Movable[] = [];
   for (const task of own.sort((a, b) => placeInQueue(a) - placeInQueue(b))) {
-    const room = rooms.find((one) => fits(one, task));
-    if (room === undefined) continue;
-    take(room, task.resources);
-    room.services.add(task.name);
+    const capacity = capacities.find((one) => fits(one, task));
+    if (capacity === undefined) continue;
+    take(capacity, task.resources);
+    capacity.services.add(task.name);
     const replica = parseTaskId(task.id)?.replica ?? task.id;
     if (startsFirst(task)) movable.push({ replica, framework: task.framework, isApart: isApart(task) });
   }
@@ -58,20 +58,20 @@ function numbersIn(amounts: Amounts = {}): [string, number][] {
   return Object.entries(amounts).filter((entry): entry is [string, number] => typeof entry[1] === "number");
 }
 
-function roomOf(agent: AgentJson, tasks: readonly TaskJson[]): Room {
-  const room = {
+function capacityOf(agent: AgentJson, tasks: readonly TaskJson[]): Capacity {
+  const capacity = {
     free: new Map(numbersIn(agent.resources)),
     services: new Set(tasks.map(({ name }) => name)),
   };
-  take(room, agent.used_resources);
-  return room;
+  take(capacity, agent.used_resources);
+  return capacity;
 }
 
-function take({ free }: Room, amounts: Amounts | undefined): void {
+function take({ free }: Capacity, amounts: Amounts | undefined): void {
   for (const [name, amount] of numbersIn(amounts)) free.set(name, (free.get(name) ?? 0) - amount);
 }
 
-function fits({ free, services }: Room, task: TaskJson): boolean {
+function fits({ free, services }: Capacity, task: TaskJson): boolean {
   if (isApart(task) && services.has(task.name)) return false;
   return numbersIn(task.resources).every(([name, amount]) => amount <= (free.get(name) ?? 0) + ROUNDING);
 }

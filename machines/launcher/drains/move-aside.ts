@@ -1,7 +1,7 @@
 import type { Task } from "../../runtime/model/view";
 import type { Context } from "../commands/command";
 import { endIfLeading } from "../commands/ending";
-import { keepTasks } from "./move";
+import { cancelMoves } from "./move";
 import { setMoving } from "./moving-mark";
 
 /**
@@ -52,11 +52,11 @@ async function awaitSuccessor(context: Context, task: Task, mayBeBlocked: boolea
   return left !== undefined && (!runs(left, task) || runs(left, successor));
 }
 
-/** Removes the task's mark, and reopens its agent unless a drain has begun there. `AbandonedDrains` reopens one that stays closed. */
+/** Removes the task's mark, and reopens its agent unless a drain has begun there. `AbandonedDrainController` reopens one that stays closed. */
 async function finishMove(context: Context, { agent, replica }: Task): Promise<void> {
   const view = await context.launcher.view(0);
   if (view.leader === undefined) return;
-  await keepTasks(context, { ...view, tasks: view.tasks.filter((one) => one.replica === replica) }, agent);
+  await cancelMoves(context, { ...view, tasks: view.tasks.filter((one) => one.replica === replica) }, agent);
   const others = view.tasks.filter((one) => one.isLive && one.agent === agent && one.replica !== replica);
   if (!others.some(({ isMoving }) => isMoving)) await context.mesos.changeAgent("REACTIVATE_AGENT", agent);
 }

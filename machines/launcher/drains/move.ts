@@ -65,7 +65,7 @@ async function markAgain(context: Context, { leader }: View, left: readonly Task
 }
 
 /** Cancels the moves from an agent, so that no more successors are tried. A task whose successor is healthy is about to end anyway. */
-export async function keepTasks(context: Context, { leader, tasks }: View, agent: string): Promise<void> {
+export async function cancelMoves(context: Context, { leader, tasks }: View, agent: string): Promise<void> {
   if (leader === undefined) return;
   const live = tasks.filter(({ isLive }) => isLive);
   const followed = new Set(

@@ -18,13 +18,13 @@ export function setMoving(
 ): Promise<boolean> {
   const hasPrincipal = host.files.exists(`${host.paths.secrets}/launcher-secret`);
   const call = subscribeCall({ framework, hasPrincipal, isMoving });
-  const { promise: answered, resolve: answer } = Promise.withResolvers<boolean>();
-  const cancel = host.clock.after(SUBSCRIBED_SEC, () => answer(false));
+  const { promise: result, resolve: settle } = Promise.withResolvers<boolean>();
+  const cancel = host.clock.after(SUBSCRIBED_SEC, () => settle(false));
   const subscription = host.mesos.subscribe(leader.endpoint, call, {
-    event: ({ type }) => answer(type === "SUBSCRIBED"),
-    closed: () => answer(false),
+    event: ({ type }) => settle(type === "SUBSCRIBED"),
+    closed: () => settle(false),
   });
-  return answered.finally(() => {
+  return result.finally(() => {
     cancel();
     subscription.close();
   });

@@ -1,12 +1,12 @@
-import type { Launcher, Part } from "../daemon/part";
+import type { Launcher, Controller } from "../daemon/controller";
 import { damagedFiles, REPAIR } from "../model/damage";
 
 /** Logs each damaged file, and records an event for it. Files are checked when the process starts, as after a loss of power. */
-export function damagePart(launcher: Launcher): Part {
+export function damageController(launcher: Launcher): Controller {
   const { host } = launcher;
   let known: readonly string[] = [];
   return {
-    step: () => undefined,
+    reconcile: () => undefined,
     reload(name) {
       if (name !== undefined) return;
       const damaged = damagedFiles(host);

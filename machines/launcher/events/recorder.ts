@@ -2,7 +2,7 @@ import type { ClusterEvent } from "../../protocol/requests/logs";
 import { parseTaskId, type TaskId } from "../../runtime/model/ids";
 import { isLive } from "../../runtime/model/mesos-json";
 import { isSettled, type Task, type View } from "../../runtime/model/view";
-import type { Launcher, Part, Update } from "../daemon/part";
+import type { Launcher, Controller, Update } from "../daemon/controller";
 import { attemptsIn } from "../model/attempts";
 import { AGENT_OUT_OF_MEMORY, isKilledByAgent, parseLimitation } from "../model/memory";
 import {
@@ -19,7 +19,7 @@ import { EventWriter } from "./event-files";
 import type { Known } from "./known";
 
 /** Records starts, ends, moves and failures. Every master does, so that the history survives the loss of one. */
-export class EventRecorder implements Part {
+export class EventRecorder implements Controller {
   private readonly writer: EventWriter;
   private readonly known: Known;
   private compared?: View;
@@ -31,14 +31,14 @@ export class EventRecorder implements Part {
   private readonly starts = new Map<string, { readonly task: string; readonly time: number }>();
   /** The frameworks that have run a service of this launcher. */
   private readonly ofServices = new Set<string>();
-  private isAsking = false;
+  private isFetching = false;
 
   constructor(private readonly launcher: Launcher) {
     this.writer = new EventWriter(launcher.host);
     this.known = this.writer.known;
   }
 
-  public step(): undefined {
+  public reconcile(): undefined {
     const { view, host } = this.launcher;
     if (view === this.compared || view.leader === undefined) return;
     this.compared = view;
@@ -126,16 +126,16 @@ export class EventRecorder implements Part {
       else this.end(framework, endEvent(now, framework, run, { state: "TASK_KILLED", why }));
     }
     // While a request is pending, leave them to the next view.
-    if (unexplained.length > 0 && !this.isAsking) void this.askWhy(unexplained, now);
+    if (unexplained.length > 0 && !this.isFetching) void this.fetchReasons(unexplained, now);
   }
 
   /** Only the launcher that subscribes to a framework gets its updates. */
-  private async askWhy(frameworks: readonly string[], noticedAt: number): Promise<void> {
-    this.isAsking = true;
+  private async fetchReasons(frameworks: readonly string[], noticedAt: number): Promise<void> {
+    this.isFetching = true;
     const attempts = new Map(
       attemptsIn(await this.launcher.host.mesos.tasks()).map((one) => [one.framework, one]),
     );
-    this.isAsking = false;
+    this.isFetching = false;
     for (const framework of frameworks) {
       const run = this.known.runs.get(framework);
       if (run === undefined) continue;

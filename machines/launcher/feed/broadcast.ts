@@ -126,7 +126,7 @@ export class Broadcast implements TopicWriter {
     const { has } = subscriber;
     const { version } = this;
     const lacking = [...this.tables].filter(([name, { hash }]) => has[name] !== hash);
-    const key = lacking.map(([name, { step }]) => `${name} ${step && step.from === has[name]}`).join();
+    const key = lacking.map(([name, { delta: step }]) => `${name} ${step && step.from === has[name]}`).join();
     const message =
       messages.get(key) ??
       encode({ version, changes: lacking.map(([name, table]) => changeFrom(has[name], name, table)) });

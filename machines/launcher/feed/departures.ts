@@ -1,7 +1,7 @@
 import type { Topic, Wait } from "../../runtime/feed/messages";
 import { hostOf } from "../../runtime/model/mesos-json";
 import type { Task } from "../../runtime/model/view";
-import type { Launcher } from "../daemon/part";
+import type { Launcher } from "../daemon/controller";
 import type { Broadcast } from "./broadcast";
 
 /** Takes tasks that are about to end out of the feed, and knows from the agents' reports when they may end. */

@@ -1,6 +1,6 @@
 /** Serves the feed that agents follow. They prefer the leader's launcher, which is the first to learn of a change. */
 import {
-  type Answer,
+  type FeedResponse,
   encode,
   type Question,
   secretOf,
@@ -10,7 +10,7 @@ import {
 import { REPLICAS } from "../../runtime/feed/route-tables";
 import { hostOf } from "../../runtime/model/mesos-json";
 import type { Agent, View } from "../../runtime/model/view";
-import type { Launcher, Part } from "../daemon/part";
+import type { Launcher, Controller } from "../daemon/controller";
 import { leads } from "../model/declared";
 import { hasFormat } from "../model/format";
 import { RoleIssuer } from "../roles/issuer";
@@ -26,7 +26,7 @@ const LATE_SEC = 5;
 /** How long a response waits for the routers, and how often it checks, in seconds. */
 const ROUTERS = { limitSec: 1, pauseSec: 0.02 };
 
-export class Feed implements Part, FeedHandlers {
+export class Feed implements Controller, FeedHandlers {
   public readonly topics: Readonly<Record<Topic, Broadcast>>;
   public readonly departures: Departures;
   private readonly issuer: RoleIssuer;
@@ -52,7 +52,7 @@ export class Feed implements Part, FeedHandlers {
   }
 
   /** Sends the changes, so it must run after the controllers that set tables. */
-  public step(): undefined {
+  public reconcile(): undefined {
     const { host, view } = this.launcher;
     // A cluster that this library has not set up has no secret, and no agent that follows.
     if (this.server === undefined && secretOf(host, "network")) this.server = new FeedServer(host, this);
@@ -75,8 +75,8 @@ export class Feed implements Part, FeedHandlers {
     this.launcher.wake();
   }
 
-  public async answer(question: Question, caller: string): Promise<Answer | undefined> {
-    if (question.role !== undefined) return { role: await this.issuer.answer(question.role, caller) };
+  public async respond(question: Question, caller: string): Promise<FeedResponse | undefined> {
+    if (question.role !== undefined) return { role: await this.issuer.respond(question.role, caller) };
     const { leaving = [], staying = [], awaitsRouters } = question;
     const { view } = this.launcher;
     if (this.role !== "leader") return undefined;

@@ -2,7 +2,7 @@ import type { Laggard } from "../../protocol/requests/reports";
 import { hostOf } from "../../runtime/model/mesos-json";
 import type { Paths } from "../../runtime/model/paths";
 import type { Host } from "../../runtime/system/ports";
-import type { Launcher, Part } from "../daemon/part";
+import type { Launcher, Controller } from "../daemon/controller";
 import { hasFormat, oldAgentsText } from "../model/format";
 import type { Feed } from "./feed";
 
@@ -23,7 +23,7 @@ export function readLaggards({ files, paths }: Host): Laggard[] {
 }
 
 /** Reports the agents that do not follow the feed, or confirm nothing. They keep sending connections to replicas that have ended. */
-export function laggardsPart(launcher: Launcher, { topics }: Feed): Part {
+export function laggardController(launcher: Launcher, { topics }: Feed): Controller {
   const { host } = launcher;
   /** Since when each has made no progress, by `Clock.elapsed`. */
   let stuck = new Map<string, { readonly applied?: number; readonly since: number }>();
@@ -54,7 +54,7 @@ export function laggardsPart(launcher: Launcher, { topics }: Feed): Part {
     launcher.note({ time: Math.floor(host.clock.now()), kind: "agent-behind", machine, reason });
   }
 
-  function step(): undefined {
+  function reconcile(): undefined {
     const [now, before] = [host.clock.elapsed(), stuck];
     stuck = new Map();
     for (const [line, applied] of launcher.leads && topics.network.isWanted ? unconfirmed() : []) {
@@ -70,5 +70,5 @@ export function laggardsPart(launcher: Launcher, { topics }: Feed): Part {
     else if (host.files.exists(laggardsFile(host.paths))) host.files.remove(laggardsFile(host.paths));
   }
 
-  return { step };
+  return { reconcile };
 }

@@ -1,7 +1,7 @@
 import { FEED_PORT } from "../../../lib/contracts/ports";
 import { Channel } from "../../runtime/feed/channel";
 import {
-  type Answer,
+  type FeedResponse,
   decode,
   encode,
   HEARTBEAT_SEC,
@@ -21,7 +21,7 @@ export interface FeedHandlers {
   readonly topics: Readonly<Record<Topic, Broadcast>>;
   /** An agent has been added to the subscribers of a topic. */
   subscribed(topic: Broadcast, subscriber: Subscriber): void;
-  answer(question: Question, caller: string): Promise<Answer | undefined>;
+  respond(question: Question, caller: string): Promise<FeedResponse | undefined>;
 }
 
 /** Accepts the connections of agents and commands. */
@@ -92,7 +92,7 @@ export class FeedServer {
   }
 
   private async reply(channel: Channel, question: Question, caller: string): Promise<void> {
-    channel.send(encode({ answer: await this.handlers.answer(question, caller) }));
+    channel.send(encode({ answer: await this.handlers.respond(question, caller) }));
     channel.close();
   }
 }

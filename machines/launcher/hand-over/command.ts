@@ -9,7 +9,7 @@ import { manifestsHandOver } from "../manifests/manifests";
 import { readServices } from "../model/declared";
 import { readHistory } from "../releases/history-file";
 import { rulesHandOver } from "../traffic/rules-file";
-import { holdJobs, readHandOver } from "./files";
+import { suspendJobs, readHandOver } from "./files";
 import { jobHandOver } from "./jobs";
 import { serviceHandOver } from "./services";
 
@@ -44,7 +44,7 @@ function jobsOf(host: Host): Job[] {
 async function finishJobs(context: Context): Promise<void> {
   const { clock, periods } = context;
   if (jobNames(context).length === 0) return;
-  holdJobs(context);
+  suspendJobs(context);
   const deadline = clock.elapsed() + WAIT_SEC;
   // A run that was just being started needs a moment to reach the record.
   do await clock.sleep(periods.GAP_SEC);

@@ -4,9 +4,9 @@ import { parseJson } from "../../runtime/model/definition";
 import type { Host, Store } from "../../runtime/system/ports";
 
 /** If the replacement fails, runs start again after this time, in seconds. */
-const HOLD_SEC = 1800;
+const SUSPENSION_SEC = 1800;
 
-const holdFile = ({ paths }: Store): string => `${paths.run}/held-jobs`;
+const suspensionFile = ({ paths }: Store): string => `${paths.run}/held-jobs`;
 
 export const handOverFile = ({ paths }: Store, name: string): string => `${paths.handOver}/${name}`;
 
@@ -16,12 +16,12 @@ export function readHandOver(host: Store, name: string): HandOver | undefined {
 }
 
 /** Keeps this master from starting runs, because its successor would not learn of them. */
-export function holdJobs(host: Host): void {
-  host.files.write(holdFile(host), `${host.clock.now() + HOLD_SEC}\n`);
+export function suspendJobs(host: Host): void {
+  host.files.write(suspensionFile(host), `${host.clock.now() + SUSPENSION_SEC}\n`);
 }
 
-export function areJobsHeld(host: Host): boolean {
-  return host.clock.now() < Number(host.files.read(holdFile(host)) ?? 0);
+export function areJobsSuspended(host: Host): boolean {
+  return host.clock.now() < Number(host.files.read(suspensionFile(host)) ?? 0);
 }
 
 /** Names the generation of a service that a deploy has installed, and has left down. Nothing waits for it then. */

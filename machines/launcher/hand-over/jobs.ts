@@ -4,7 +4,7 @@ import type { Host } from "../../runtime/system/ports";
 import { formerHashes, type Job, jobFile } from "../jobs/job-files";
 import { lineOf } from "../jobs/runs";
 import { readStop } from "../model/stop";
-import { currentPinWord } from "../pins/current";
+import { currentPinToken } from "../pins/current";
 import { readHandOver } from "./files";
 
 export function jobHandOver(host: Host, { name, hash, declaredAt, asked, runs }: Job): HandOver {
@@ -12,7 +12,7 @@ export function jobHandOver(host: Host, { name, hash, declaredAt, asked, runs }:
   return {
     name,
     hash,
-    pin: currentPinWord(host, name),
+    pin: currentPinToken(host, name),
     pausedAt: stop?.at,
     stoppedFor: stop?.cause,
     job: { declaredAt, asked, former: formerHashes(host, name), runs: runs.map(lineOf).join("") },

@@ -13,14 +13,15 @@ import { readCompletion, writeCompletion } from "../model/completion";
 import { servedFile, type Service } from "../model/declared";
 import { writeScale } from "../model/scale";
 import { stopFileText } from "../model/stop";
-import { currentPinWord } from "../pins/current";
+import { currentPinToken } from "../pins/current";
 import { routerSecret } from "../routes/router";
 import { installRoutes, routesFile } from "../routes/service-routes";
 import { serveScales } from "../scaling/commands";
 import { readHandOver } from "./files";
 
 /** The state of a service that a deploy preserves, because it installs the same version after a master was replaced. */
-export interface Kept extends Pick<HandOver, "pausedAt" | "stoppedFor">, NonNullable<HandOver["service"]> {}
+export interface PreservedState
+  extends Pick<HandOver, "pausedAt" | "stoppedFor">, NonNullable<HandOver["service"]> {}
 
 export function serviceHandOver(host: Host, service: Service): HandOver {
   const { name, wanted, isStopped, stoppedAt, stoppedFor, scale, hasServed } = service;
@@ -32,7 +33,7 @@ export function serviceHandOver(host: Host, service: Service): HandOver {
   return {
     name,
     hash: wanted[0]?.hash ?? "-",
-    pin: currentPinWord(host, name),
+    pin: currentPinToken(host, name),
     // After `--no-start`, the next deploy is meant to start it.
     pausedAt: isStopped && !host.files.exists(unstartedFile(host, name)) ? stoppedAt : undefined,
     stoppedFor,
@@ -52,12 +53,12 @@ export async function takeOverRoutes(host: Host): Promise<void> {
 }
 
 /** Undefined for any other deploy. A master that has the service keeps its own state, which may be newer. */
-export async function keptState(
+export async function preservedState(
   context: Context,
   service: Service,
   declared: readonly DesiredTask[],
   { autoscaling, staysStopped }: ServiceOptions & Pick<TaskSpec, "autoscaling">,
-): Promise<Kept | undefined> {
+): Promise<PreservedState | undefined> {
   const handed = readHandOver(context, service.name);
   if (handed === undefined || staysStopped) return undefined;
   const old = service.wanted.length > 0 ? serviceHandOver(context, service) : handed;
@@ -81,10 +82,10 @@ async function runsSince({ launcher }: Context, name: string, time: number | und
 }
 
 /** Writes that state. Call it before the tasks are wanted, so that none starts in between. */
-export async function keepState(
+export async function preserveState(
   context: Context,
   name: string,
-  { completions, scale, hasServed, pausedAt, stoppedFor }: Kept,
+  { completions, scale, hasServed, pausedAt, stoppedFor }: PreservedState,
   desired: readonly DesiredTask[],
 ): Promise<void> {
   const { files } = context;
@@ -101,7 +102,7 @@ export async function keepState(
 }
 
 /** Whether the service was stopped by hand, has failed for good, or has completed although it should serve requests. */
-export function staysDown({ pausedAt, completions }: Kept, isRouted: boolean): boolean {
+export function staysDown({ pausedAt, completions }: PreservedState, isRouted: boolean): boolean {
   const isDown = (one?: Completion): boolean =>
     one?.failure !== undefined || (isRouted && one?.holds === true);
   return pausedAt !== undefined || Object.values(completions).some(isDown);

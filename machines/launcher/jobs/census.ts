@@ -13,26 +13,26 @@ export const NO_LEADER = "no leading master answers";
 const AGENTS_AT_ONCE = 50;
 
 /** The runs of each agent that has answered, by its id. */
-export async function askAgents(
+export async function queryAgents(
   { mesos, clock }: Host,
   agents: readonly Agent[],
 ): Promise<Map<string, Run[]>> {
-  const answers = new Map<string, Run[]>();
+  const responses = new Map<string, Run[]>();
   const queue = [...agents];
   const work = async (): Promise<void> => {
     for (let agent = queue.pop(); agent !== undefined; agent = queue.pop()) {
       const tasks = await mesos.agentTasks(agent.endpoint);
-      if (tasks !== undefined) answers.set(agent.id, runsIn(tasks, "agent", clock.now()));
+      if (tasks !== undefined) responses.set(agent.id, runsIn(tasks, "agent", clock.now()));
     }
   };
   await Promise.all(agents.slice(0, AGENTS_AT_ONCE).map(work));
-  return answers;
+  return responses;
 }
 
 export class Census {
   /** Why it is not complete. */
   public lacks: string | undefined = "the agents have not said yet what they run";
-  private readonly answers = new Map<string, Run[]>();
+  private readonly responses = new Map<string, Run[]>();
 
   constructor(
     private readonly host: Host,
@@ -41,7 +41,7 @@ export class Census {
 
   /** All runs that the agents have reported. A job that is installed later finds its runs here. */
   public runs(): Run[] {
-    return [...this.answers.values()].flat();
+    return [...this.responses.values()].flat();
   }
 
   /**
@@ -52,10 +52,10 @@ export class Census {
    */
   public async advance(view: View, learn: (runs: Run[]) => void): Promise<void> {
     if (this.lacks === undefined) return;
-    const isMissing = ({ id }: Pick<Agent, "id">): boolean => !this.answers.has(id);
-    const answers = await askAgents(this.host, view.agents.filter(isMissing));
-    for (const [agent, runs] of answers) this.answers.set(agent, runs);
-    learn([...answers.values()].flat());
+    const isMissing = ({ id }: Pick<Agent, "id">): boolean => !this.responses.has(id);
+    const responses = await queryAgents(this.host, view.agents.filter(isMissing));
+    for (const [agent, runs] of responses) this.responses.set(agent, runs);
+    learn([...responses.values()].flat());
     const missing = [...view.agents, ...view.awaited].filter(isMissing).length;
     if (missing > 0) this.lacks = `${missing} of the agents have not said since the election what they run`;
     else this.lacks = this.isEarly(view) ? "the leading master waits for its agents" : undefined;

@@ -1,7 +1,7 @@
 import type { Periods } from "../../runtime/model/periods";
 import type { Leader, Task } from "../../runtime/model/view";
 import type { Host } from "../../runtime/system/ports";
-import { askAgents, Census } from "./census";
+import { queryAgents, Census } from "./census";
 import type { Job } from "./job-files";
 import type { JobStore } from "./job-store";
 import type { ListedRuns } from "./listed-runs";
@@ -38,29 +38,29 @@ export class Follower {
   /**
    * Updates the records to a new view. It asks the leader first, because that has a run before the agent does.
    *
-   * @param mustAsk whether to query the leader even if the view shows no change
+   * @param mustQuery whether to query the leader even if the view shows no change
    */
-  public async follow(listed: ListedRuns, mustAsk: boolean): Promise<void> {
+  public async follow(listed: ListedRuns, mustQuery: boolean): Promise<void> {
     const jobs = this.store.all();
     const tasks = jobs.flatMap(({ name }) => listed.of(name));
     const text = tasks.map((task) => `${task.id} ${task.state} ${listed.isWatched(task)}`).join();
     // A short run of another master may be in no view.
     const isExpected = (job: Job): boolean =>
       this.isUnclear(job, listed) || dueNow(this.planner.plan(job), this.planner.now()) !== undefined;
-    if ((mustAsk || text !== this.heardOf || jobs.some(isExpected)) && (await this.askLeader()))
+    if ((mustQuery || text !== this.heardOf || jobs.some(isExpected)) && (await this.queryLeader()))
       this.heardOf = text;
     await this.census.advance(listed.view, (runs) => this.store.learn(runs));
     await this.followOnAgents(listed);
   }
 
   /** Returns whether it has answered. */
-  public async askLeader(): Promise<boolean> {
+  public async queryLeader(): Promise<boolean> {
     const { clock, mesos } = this.host;
-    const askedAt = clock.elapsed();
+    const requestedAt = clock.elapsed();
     const tasks = await mesos.tasks();
     if (tasks === undefined) return false;
     this.store.learn(runsIn(tasks, "leader", clock.now()));
-    this.heardAt = askedAt;
+    this.heardAt = requestedAt;
     return true;
   }
 
@@ -84,24 +84,25 @@ export class Follower {
     const due = unclear.filter(({ times }) => now - times.since >= periods.VIEW_SEC / 2);
     if (due.length === 0) return;
     const ids = new Set(due.map(({ run }) => run.agent));
-    const answers = await askAgents(
+    const responses = await queryAgents(
       this.host,
       listed.view.agents.filter(({ id }) => ids.has(id)),
     );
-    this.store.learn([...answers.values()].flat());
+    this.store.learn([...responses.values()].flat());
     for (const { run, times } of due) {
-      const answer = answers.get(run.agent);
+      const response = responses.get(run.agent);
       times.since = now;
-      times.missedSince = mayLive(run, answer, listed) ? undefined : (times.missedSince ?? now);
-      if (now - (times.missedSince ?? now) >= periods.UNLISTED_SEC) this.conclude(run, answer !== undefined);
+      times.missedSince = mayLive(run, response, listed) ? undefined : (times.missedSince ?? now);
+      if (now - (times.missedSince ?? now) >= periods.UNLISTED_SEC)
+        this.conclude(run, response !== undefined);
     }
   }
 
-  private conclude(run: Run, hasAgentAnswered: boolean): void {
+  private conclude(run: Run, hasAgentResponded: boolean): void {
     const job = this.store.get(run.task.service);
-    if (job === undefined || (!hasAgentAnswered && run.ended !== 0)) return;
+    if (job === undefined || (!hasAgentResponded && run.ended !== 0)) return;
     const now = this.planner.now();
-    const end = hasAgentAnswered
+    const end = hasAgentResponded
       ? endOfForgotten(run, now - run.began - job.timeLimitSec, this.host.periods)
       : endOfLost(run);
     this.store.learn([{ ...run, ...end, ended: now }]);
@@ -113,10 +114,11 @@ function taskOf({ task }: Run, listed: ListedRuns): Task | undefined {
 }
 
 /** Whether the agent still has the run, or does not answer while Mesos has not given it up. */
-function mayLive(run: Run, answer: readonly Run[] | undefined, listed: ListedRuns): boolean {
+function mayLive(run: Run, response: readonly Run[] | undefined, listed: ListedRuns): boolean {
   const { agents, awaited } = listed.view;
-  if (answer === undefined) return [agents, awaited].some((list) => list.some(({ id }) => id === run.agent));
-  const state = answer.find(({ task }) => task.id === run.task.id)?.state;
+  if (response === undefined)
+    return [agents, awaited].some((list) => list.some(({ id }) => id === run.agent));
+  const state = response.find(({ task }) => task.id === run.task.id)?.state;
   // A task whose framework was removed before it began stays in the agent's queue for ever, so it counts only while the leader lists it too.
   return state !== undefined && (state !== "TASK_STAGING" || taskOf(run, listed) !== undefined);
 }

@@ -39,7 +39,7 @@ export function planOf(job: Job, scheduled: number | undefined, now: number, per
   const isDone = last?.state === "TASK_UNKNOWN" || lastTries(job).some(hasSucceeded);
   const failure = last === running || isDone ? undefined : last;
   const retry = failure && nextTry(job, failure, freeAt, periods);
-  const next = retry ?? askedRun(job, freeAt, now) ?? scheduledRun(job, scheduled);
+  const next = retry ?? requestedRun(job, freeAt, now) ?? scheduledRun(job, scheduled);
   const due = next && { task: next.task, at: Math.max(next.at, freeAt + periods.GAP_SEC) };
   return {
     running,
@@ -95,7 +95,7 @@ function triesAfter({ tries }: Job, { state, message }: Run, periods: Periods): 
   return state === "TASK_ERROR" ? 0 : tries;
 }
 
-function askedRun(
+function requestedRun(
   { name, asked, startTimeoutSec, runs: [last] }: Job,
   freeAt: number,
   now: number,

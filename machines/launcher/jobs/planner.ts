@@ -3,8 +3,8 @@ import { nextTime } from "./calendar";
 import type { Job } from "./job-files";
 import { type Plan, planOf, scheduleBase } from "./plan";
 
-interface Answer {
-  readonly question: string;
+interface CalendarResult {
+  readonly query: string;
   readonly time?: number;
   /** When to query again, if the calendar has failed. */
   readonly expiresAt: number;
@@ -12,7 +12,7 @@ interface Answer {
 
 /** Plans jobs, and caches the last result of the calendar for each. */
 export class Planner {
-  private readonly answers = new Map<string, Answer>();
+  private readonly results = new Map<string, CalendarResult>();
 
   constructor(private readonly host: Host) {}
 
@@ -22,39 +22,39 @@ export class Planner {
   }
 
   /** Whether the calendar must be queried before the plan of a job has its next scheduled run. */
-  public lacksAnswer(job: Job): boolean {
-    return job.schedule !== undefined && this.answerFor(job) === undefined;
+  public lacksResult(job: Job): boolean {
+    return job.schedule !== undefined && this.cachedResult(job) === undefined;
   }
 
-  public async ask(job: Job): Promise<void> {
-    if (job.schedule === undefined || !this.lacksAnswer(job)) return;
+  public async queryCalendar(job: Job): Promise<void> {
+    if (job.schedule === undefined || !this.lacksResult(job)) return;
     const { processes, clock, periods } = this.host;
-    const question = questionOf(job);
+    const query = calendarQuery(job);
     try {
       const time = await nextTime(processes, job.schedule, job.timeZone, scheduleBase(job));
-      this.answers.set(job.name, { question, time, expiresAt: Infinity });
+      this.results.set(job.name, { query, time, expiresAt: Infinity });
     } catch (error) {
       this.host.log(`cannot read the schedule of ${job.name}: ${(error as Error).message}`);
-      this.answers.set(job.name, { question, expiresAt: clock.elapsed() + periods.AGAIN_SEC });
+      this.results.set(job.name, { query, expiresAt: clock.elapsed() + periods.AGAIN_SEC });
     }
   }
 
   public plan(job: Job): Plan {
-    return planOf(job, this.answerFor(job)?.time, this.now(), this.host.periods);
+    return planOf(job, this.cachedResult(job)?.time, this.now(), this.host.periods);
   }
 
   public forget(name: string): void {
-    this.answers.delete(name);
+    this.results.delete(name);
   }
 
-  private answerFor(job: Job): Answer | undefined {
-    const answer = this.answers.get(job.name);
-    return answer?.question === questionOf(job) && this.host.clock.elapsed() < answer.expiresAt
-      ? answer
+  private cachedResult(job: Job): CalendarResult | undefined {
+    const result = this.results.get(job.name);
+    return result?.query === calendarQuery(job) && this.host.clock.elapsed() < result.expiresAt
+      ? result
       : undefined;
   }
 }
 
-function questionOf(job: Job): string {
+function calendarQuery(job: Job): string {
   return `${job.schedule} ${job.timeZone} ${scheduleBase(job)}`;
 }

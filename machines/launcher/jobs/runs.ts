@@ -27,7 +27,7 @@ export interface Run {
   readonly message: string;
 }
 
-const RUNS_KEPT = 100;
+const RETAINED_RUNS = 100;
 
 export function runId(job: string, attempt: number, time: number): TaskId {
   const replica = `${job}-${attempt}`;
@@ -61,10 +61,10 @@ export function withRun(runs: readonly Run[], run: Run): readonly Run[] {
   const found = runs.findIndex(({ task }) => !isBefore(run.task, task));
   const index = found < 0 ? runs.length : found;
   const known = runs[index]?.task.id === run.task.id ? runs[index] : undefined;
-  if (index >= RUNS_KEPT || (known !== undefined && !isNews(run, known))) return runs;
+  if (index >= RETAINED_RUNS || (known !== undefined && !isNews(run, known))) return runs;
   const newer = runs.slice(0, index);
   const older = runs.slice(known === undefined ? index : index + 1);
-  return [...newer, run, ...older].slice(0, RUNS_KEPT);
+  return [...newer, run, ...older].slice(0, RETAINED_RUNS);
 }
 
 /** A new leader that never heard of a dropped try starts it under the same id. */
@@ -96,8 +96,8 @@ function isNews(run: Run, known: Run): boolean {
  * completed once they have ended, with the last state that it has heard of. It reports a task that never reached it as lost, by
  * reconciliation. That does not count either, or it would use up a try.
  */
-export function runsIn(answer: GetTasks, of: "leader" | "agent", now: number): Run[] {
-  return Object.entries(answer).flatMap(([list, tasks = []]) => {
+export function runsIn(response: GetTasks, of: "leader" | "agent", now: number): Run[] {
+  return Object.entries(response).flatMap(([list, tasks = []]) => {
     const isOver = of === "agent" && (list === "terminated_tasks" || list === "completed_tasks");
     return tasks.flatMap((json) => runOf(json, isOver, now) ?? []);
   });

@@ -1,6 +1,6 @@
 /** Masters copy the last runs of each job from each other. One that is new, or was away, would otherwise repeat a run that no agent remembers. */
-import { askOthers, otherLaunchers, sharedLine } from "../completions/shared-file";
-import type { Launcher } from "../daemon/part";
+import { queryOthers, otherLaunchers, sharedLine } from "../completions/shared-file";
+import type { Launcher } from "../daemon/controller";
 import type { Job } from "./job-files";
 import type { JobStore } from "./job-store";
 import { hasSucceeded, isAssumed, lineOf, parseRuns, type Run } from "./runs";
@@ -9,7 +9,7 @@ import { hasSucceeded, isAssumed, lineOf, parseRuns, type Run } from "./runs";
 const PAUSE_SEC = 30;
 
 /** The file needs no password, so it has only these parts of a message. */
-const PUBLIC_WORDS = /^Command (?:exited with status \d+|terminated with signal \w+)|\(REASON_\w+\)$/g;
+const PUBLIC_TEXT = /^Command (?:exited with status \d+|terminated with signal \w+)|\(REASON_\w+\)$/g;
 
 export interface SharedJob extends Pick<Job, "name" | "hash" | "declaredAt"> {
   /** Lines of its record. */
@@ -18,8 +18,8 @@ export interface SharedJob extends Pick<Job, "name" | "hash" | "declaredAt"> {
 
 export class SharedRuns {
   /** The last completed query: when it was sent, by `Clock.elapsed`, and its `subject`. */
-  private asked?: { readonly at: number; readonly subject: string };
-  private isAsking = false;
+  private lastQuery?: { readonly at: number; readonly subject: string };
+  private isQuerying = false;
   private additions = 0;
   private published?: { readonly jobs: readonly Job[]; readonly text: string };
 
@@ -30,7 +30,7 @@ export class SharedRuns {
 
   /** Whether this host has asked the others since the last election, and since it got its last job. Until then, it starts no run. */
   public get isCurrent(): boolean {
-    return this.asked?.subject === this.subject;
+    return this.lastQuery?.subject === this.subject;
   }
 
   public noteNewJob(): void {
@@ -38,14 +38,14 @@ export class SharedRuns {
   }
 
   /** Queries the others if that is due. The result is undefined if not. */
-  public ask(): Promise<void> | undefined {
+  public query(): Promise<void> | undefined {
     const { host } = this.launcher;
     const [at, { subject }] = [host.clock.elapsed(), this];
-    if (this.isAsking || (this.isCurrent && at - (this.asked?.at ?? 0) < PAUSE_SEC)) return undefined;
-    this.isAsking = true;
-    return askOthers<SharedJob>(host, "jobs").then((jobs) => {
-      this.isAsking = false;
-      this.asked = { at, subject };
+    if (this.isQuerying || (this.isCurrent && at - (this.lastQuery?.at ?? 0) < PAUSE_SEC)) return undefined;
+    this.isQuerying = true;
+    return queryOthers<SharedJob>(host, "jobs").then((jobs) => {
+      this.isQuerying = false;
+      this.lastQuery = { at, subject };
       this.store.learn(jobs.flatMap(({ runs }) => parseRuns(runs)).filter((run) => this.counts(run)));
     });
   }
@@ -78,6 +78,6 @@ function sharedOf({ name, hash, declaredAt, runs }: Job): SharedJob {
   const success = ended.find(hasSucceeded);
   const lines = ended
     .filter((run) => run === success || run.task.generation === ended[0]?.task.generation)
-    .map((run) => lineOf({ ...run, message: run.message.match(PUBLIC_WORDS)?.join(" ") ?? "" }));
+    .map((run) => lineOf({ ...run, message: run.message.match(PUBLIC_TEXT)?.join(" ") ?? "" }));
   return { name, hash, declaredAt, runs: lines.join("") };
 }

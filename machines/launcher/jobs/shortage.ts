@@ -2,7 +2,7 @@
 import type { TaskInfo } from "../../runtime/model/definition";
 import { type Agent, type View } from "../../runtime/model/view";
 import { inUse, type Service } from "../model/declared";
-import { amountOf } from "../model/room";
+import { amountOf } from "../model/capacity";
 
 type Resources = TaskInfo["resources"];
 
@@ -54,18 +54,18 @@ export function shortageOf(needs: Resources, agents: readonly Occupied[]): strin
     return undefined;
 
   const each = (text: (size: Size) => string): string => scarce.map(text).join(" and ");
-  const rooms = suitable
+  const capacities = suitable
     .sort((a, b) => leftOn(b, first) - leftOn(a, first))
-    .map((agent) => `${agent.hostname} has ${each((size) => roomText(agent, size))}`);
+    .map((agent) => `${agent.hostname} has ${each((size) => capacityText(agent, size))}`);
   const needed = each((size) => `${amountOf(needs, size.name)} ${size.unit}`);
   return (
-    `it needs ${needed}, but ${firstOf(rooms)}. ` +
+    `it needs ${needed}, but ${firstOf(capacities)}. ` +
     `Lower ${each(({ property }) => `'${property}'`)} of the job or of services there, or use a larger machine`
   );
 }
 
 /** Such as `96 of 1200 MiB left (db reserves 976, web 128)`. */
-function roomText(agent: Occupied, size: Size): string {
+function capacityText(agent: Occupied, size: Size): string {
   const users = [...Map.groupBy(agent.replicas, ({ service }) => service)]
     .map(([service, replicas]) => ({ service, amount: sum(replicas, size) }))
     .sort((a, b) => b.amount - a.amount)

@@ -2,17 +2,17 @@ import { stoppedText } from "../../protocol/requests/operations";
 import { labelOf, type TaskInfo } from "../../runtime/model/definition";
 import { fillId, type TaskId } from "../../runtime/model/ids";
 import type { View } from "../../runtime/model/view";
-import type { Launcher, LaunchRequest, LaunchResult } from "../daemon/part";
-import { areJobsHeld } from "../hand-over/files";
+import type { Launcher, LaunchRequest, LaunchResult } from "../daemon/controller";
+import { areJobsSuspended } from "../hand-over/files";
 import { amendmentFile } from "../model/amendment";
 import { damageText, isDamaged } from "../model/damage";
-import { hasRoom } from "../model/room";
+import { hasCapacity } from "../model/capacity";
 import { readVolumeUse, type VolumeUse } from "../model/volume-use";
 import { withImageTags } from "../pins/backup-tags";
 import { pinned } from "../pins/pins";
 import { withStoredSecrets } from "../services/preparation";
 import { fillDefinition, forAgent, volumeRefusal, withMounts } from "../services/volume-mounts";
-import { notEnded, volumesObstacle } from "../services/volumes";
+import { notEnded, volumesBlocker } from "../services/volumes";
 import { readStop } from "../model/stop";
 import { isStopped, jobFile, readJobDefinition } from "./job-files";
 
@@ -23,7 +23,7 @@ export type Outcome =
   | { readonly kind: "cancelled" }
   | { readonly kind: "refused"; readonly why: string };
 
-const NO_ROOM = "no agent has capacity for it";
+const NO_CAPACITY = "no agent has capacity for it";
 
 /**
  * Starts one run. Only the leader whose agents were asked gets it: if this machine is paused and another leader starts the run meanwhile,
@@ -40,11 +40,11 @@ export async function startRun(launcher: Launcher, start: Start): Promise<Outcom
   if (damaged !== undefined) return refused(damageText(damaged));
   const stop = readStop(host, jobFile(host, service, "stopped"));
   if (stop) return refused(`it is ${stoppedText(stop.cause)}; if it stays so, run the job by hand`);
-  if (areJobsHeld(host)) return refused("the master is about to be replaced");
+  if (areJobsSuspended(host)) return refused("the master is about to be replaced");
   const current = withImageTags(host, service, pinned(host, service, installed, launcher.view));
   const definition = { ...current, task_id: { value: id } };
   if ((definition.container?.volumes ?? []).length === 0)
-    return (await checkRoom(launcher, definition)) ?? launchRun(launcher, start, definition);
+    return (await checkCapacity(launcher, definition)) ?? launchRun(launcher, start, definition);
   const use = readVolumeUse(host, service, definition);
   const rival = launcher.claims.rivalOf(start.task, use);
   if (rival !== undefined) return refused(notEnded(rival));
@@ -70,12 +70,12 @@ async function launchRun(launcher: Launcher, start: Start, definition: TaskInfo)
 }
 
 /** A `mesos-execute` that gets no offer blocks all other starts. */
-async function checkRoom(launcher: Launcher, { resources }: TaskInfo): Promise<Outcome | undefined> {
-  const fits = ({ agents }: View): boolean => agents.some((agent) => hasRoom(agent, resources));
+async function checkCapacity(launcher: Launcher, { resources }: TaskInfo): Promise<Outcome | undefined> {
+  const fits = ({ agents }: View): boolean => agents.some((agent) => hasCapacity(agent, resources));
   if (fits(launcher.view)) return undefined;
   const view = await launcher.refresh();
   if (view.leader === undefined) return { kind: "cancelled" };
-  return fits(view) ? undefined : refused(NO_ROOM);
+  return fits(view) ? undefined : refused(NO_CAPACITY);
 }
 
 /** Checks that only tasks that share them have the volumes, and fills the empty ones, as for a service. */
@@ -86,8 +86,8 @@ async function prepareVolumes(
   use: VolumeUse,
 ): Promise<Outcome | undefined> {
   const { host } = launcher;
-  const obstacle = await volumesObstacle(host, await launcher.refresh(), start.task, use);
-  if (obstacle !== undefined) return refused(obstacle.why);
+  const blocker = await volumesBlocker(host, await launcher.refresh(), start.task, use);
+  if (blocker !== undefined) return refused(blocker.why);
   // Without the labels, it is not mistaken for a run.
   const fill = { ...fillDefinition(start.task, definition), labels: undefined };
   const task: TaskId = { ...start.task, id: fillId(start.task), isFill: true };
@@ -108,7 +108,7 @@ async function prepareVolumes(
 function outcomeOf(result: LaunchResult): Outcome {
   if (result.kind === "ended") return refused(`mesos-execute has ended: ${result.lastLine}`);
   if (result.kind === "no-master") return refused("the leading master does not answer");
-  return result.kind === "no-offer" ? refused(NO_ROOM) : { kind: "cancelled" };
+  return result.kind === "no-offer" ? refused(NO_CAPACITY) : { kind: "cancelled" };
 }
 
 export function refused(why: string): Outcome {

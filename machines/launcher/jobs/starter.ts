@@ -1,5 +1,5 @@
 import type { TaskId } from "../../runtime/model/ids";
-import type { Launcher, Update } from "../daemon/part";
+import type { Launcher, Update } from "../daemon/controller";
 import type { Follower } from "./follower";
 import type { Job } from "./job-files";
 import type { JobStore } from "./job-store";

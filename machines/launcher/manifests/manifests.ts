@@ -34,11 +34,11 @@ const readManifests = (host: Store): Manifest[] =>
 /**
  * Forgets the manifest of a stack, also that of its lost state.
  *
- * @param kept a file that stays
+ * @param retained a file that stays
  */
-export function dropManifests(host: Store, owner: Owner, tasks: readonly string[], kept?: string): void {
+export function dropManifests(host: Store, owner: Owner, tasks: readonly string[], retained?: string): void {
   for (const [file, manifest] of storedManifests(host))
-    if (file !== kept && isManifestOf(manifest, owner, tasks)) host.files.remove(file);
+    if (file !== retained && isManifestOf(manifest, owner, tasks)) host.files.remove(file);
 }
 
 /** Masters may have different manifests of a stack, which then need different names. */

@@ -19,9 +19,9 @@ export interface Attempt {
 }
 
 /** Sorted, the oldest first. */
-export function attemptsIn(answer: GetTasks | undefined): Attempt[] {
+export function attemptsIn(response: GetTasks | undefined): Attempt[] {
   const attempts = ["tasks", "completed_tasks", "unreachable_tasks"].flatMap((list) =>
-    (answer?.[list] ?? []).map((task): Attempt => ({
+    (response?.[list] ?? []).map((task): Attempt => ({
       task: task.task_id.value,
       framework: task.framework_id.value,
       agent: task.agent_id.value,

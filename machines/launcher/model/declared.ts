@@ -119,7 +119,7 @@ export function isUpdating({ hasPrevious, installed, wanted }: Service): boolean
 }
 
 /** Whether the replicas that a deploy has removed still serve. A single replica that stops first is meant to run alone. */
-export function keepsSurplus({ hasPrevious, installed, wanted }: Service): boolean {
+export function retainsSurplus({ hasPrevious, installed, wanted }: Service): boolean {
   const isAlone =
     wanted.length === 1 && installed.some(({ id, stopsFirst }) => stopsFirst && id === wanted[0]?.id);
   return hasPrevious && !isAlone;

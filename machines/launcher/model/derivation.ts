@@ -22,14 +22,14 @@ export function derive(spec: TaskVersion, id: string, hash: string): TaskInfo {
   return {
     ...info,
     spec,
-    container: asksForLatest(info.container),
+    container: withUncachedLatest(info.container),
     health_check: info.health_check && { ...info.health_check, delay_seconds: FIRST_CHECK_SEC },
     labels: { labels: [...info.labels.labels, ...own] },
   };
 }
 
 /** Makes agents ask the registry for an image with the tag `latest`, or none, until it is pinned. They pull other tags only once. */
-function asksForLatest(container: TaskInfo["container"]): TaskInfo["container"] {
+function withUncachedLatest(container: TaskInfo["container"]): TaskInfo["container"] {
   const { mesos } = container;
   if (mesos === undefined || !/(^|\/)[^/:@]+(:latest)?$/.test(mesos.image.docker.name)) return container;
   return { ...container, mesos: { image: { ...mesos.image, cached: false } } };

@@ -39,15 +39,20 @@ export function sharersOf(host: Store, name: string, volume: string): string[] {
  * @param next the sharers in its new amendment
  * @param stack the services and jobs that are declared with it
  */
-export function keepFormerSharers(host: Store, name: string, next: Sharers, stack: readonly string[]): void {
-  const kept = { ...former(host, name) };
+export function retainFormerSharers(
+  host: Store,
+  name: string,
+  next: Sharers,
+  stack: readonly string[],
+): void {
+  const retained = { ...former(host, name) };
   for (const [volume, others] of entriesOf(declared(host, name))) {
     // One that another stack has declared without this service must wait for it from now on.
     const isLost = (other: string): boolean =>
       !lists(next, volume, other) && (stack.includes(other) || lists(declared(host, other), volume, name));
-    kept[volume] = union(kept[volume], others.filter(isLost));
+    retained[volume] = union(retained[volume], others.filter(isLost));
   }
-  save(host, name, entriesOf(kept));
+  save(host, name, entriesOf(retained));
 }
 
 /**
@@ -57,14 +62,14 @@ export function keepFormerSharers(host: Store, name: string, next: Sharers, stac
  * @param mounted the volumes of the versions that can still run
  */
 export function dropFormerSharers(host: Store, name: string, mounted: () => readonly string[]): void {
-  const kept = entriesOf(former(host, name)).filter(([volume]) => mounted().includes(volume));
-  save(host, name, kept);
+  const retained = entriesOf(former(host, name)).filter(([volume]) => mounted().includes(volume));
+  save(host, name, retained);
 }
 
 function save(host: Store, name: string, entries: Entries): void {
-  const kept = entries.filter(([, others]) => others.length > 0);
-  if (kept.length === 0) host.files.remove(formerSharersFile(host, name));
-  else host.files.write(formerSharersFile(host, name), JSON.stringify(Object.fromEntries(kept)));
+  const retained = entries.filter(([, others]) => others.length > 0);
+  if (retained.length === 0) host.files.remove(formerSharersFile(host, name));
+  else host.files.write(formerSharersFile(host, name), JSON.stringify(Object.fromEntries(retained)));
 }
 
 function union(one: readonly string[] = [], other: readonly string[] = []): string[] {

@@ -5,11 +5,11 @@ import type { MasterState } from "../../runtime/model/mesos-json";
 import type { Paths } from "../../runtime/model/paths";
 import { isSettled } from "../../runtime/model/view";
 import type { Handler } from "../api/handler";
-import { holding, requireName } from "../commands/command";
-import type { Launcher, Part } from "../daemon/part";
+import { withNamedLock, requireName } from "../commands/command";
+import type { Launcher, Controller } from "../daemon/controller";
 import type { TopicWriter } from "../feed/broadcast";
 
-export function namesPart(launcher: Launcher, writer: TopicWriter): Part {
+export function namesController(launcher: Launcher, writer: TopicWriter): Controller {
   const { clock, files, paths, periods } = launcher.host;
   const folder = applicationsFolder(paths);
   let declared: string[][] = [];
@@ -22,7 +22,7 @@ export function namesPart(launcher: Launcher, writer: TopicWriter): Part {
     );
 
   /** Without a leader, agents keep the names that they have. */
-  function step(): undefined {
+  function reconcile(): undefined {
     const { view } = launcher;
     const state = writer.isWanted && view.leader !== undefined ? launcher.state : undefined;
     const lacksAgents = !isSettled(view, clock.now(), periods);
@@ -40,10 +40,10 @@ export function namesPart(launcher: Launcher, writer: TopicWriter): Part {
     const aliases = (file: string): string[] => files.read(`${folder}/${file}`)?.match(/\S+/g) ?? [];
     declared = files.list(folder).map((application) => [application, ...aliases(application)]);
     // At once, as the deploy starts tasks next.
-    step();
+    reconcile();
   }
 
-  return { step, reload };
+  return { reconcile, reload };
 }
 
 /** The folder with a file for each application, with the aliases that its last deploy has declared. */
@@ -52,7 +52,7 @@ export const applicationsFolder = ({ root }: Paths): string => `${root}/applicat
 export const declareAliases: Handler<"declare-aliases"> = {
   isHosted: () => true,
   run: (context, { aliases }) =>
-    holding(context, "aliases", async () => {
+    withNamedLock(context, "aliases", async () => {
       const { files, paths } = context;
       files.makeFolder(applicationsFolder(paths), 0o755);
       for (const [application, names] of Object.entries(aliases))

@@ -34,9 +34,9 @@ function usersOf(host: Host, volumes: readonly string[]): string[] {
   return [...services.map(({ name }) => name), ...jobs];
 }
 
-type Step = Partial<Pick<ParamsOf<"install-service">, "name" | "by" | "upload">>;
+type DeployParams = Partial<Pick<ParamsOf<"install-service">, "name" | "by" | "upload">>;
 
-const deploy = ({ name, by, upload }: Step): LeaseRequest | undefined =>
+const deploy = ({ name, by, upload }: DeployParams): LeaseRequest | undefined =>
   name === undefined
     ? undefined
     : {

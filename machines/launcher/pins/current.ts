@@ -1,4 +1,4 @@
-import { type Pin, pinWord } from "../../protocol/pin-format";
+import { type Pin, pinToken } from "../../protocol/pin-format";
 import type { Beginning } from "../../protocol/requests/deploys";
 import type { TaskInfo } from "../../runtime/model/definition";
 import type { Host } from "../../runtime/system/ports";
@@ -26,9 +26,9 @@ export function currentOf(
 }
 
 /** The pin of the version that this master wants, as a token; undefined if its image is no tag. */
-export function currentPinWord(host: Host, name: string): string | undefined {
+export function currentPinToken(host: Host, name: string): string | undefined {
   const pin = pinOf(host, name, currentOf(host, name)?.definition);
-  return pin && pinWord(pin);
+  return pin && pinToken(pin);
 }
 
 /** Undefined if the image is no tag. */
@@ -44,6 +44,6 @@ export function newestPin(host: Host, name: string): Beginning["pin"] {
   if (current === undefined) return undefined;
   return {
     generation: Number(current.generation),
-    word: pinWord(pinOf(host, name, current.definition) ?? { tag: "" }),
+    word: pinToken(pinOf(host, name, current.definition) ?? { tag: "" }),
   };
 }

@@ -10,7 +10,7 @@ import type { Declared } from "./current";
 import { digestOf, isFloating, pinsFolder, tagOf } from "./pins";
 
 /** The version that runs, and three before it. */
-const KEPT = 4;
+const RETAINED = 4;
 
 export const historyFile = (host: Store, name: string): string => `${pinsFolder(host)}/${name}/history`;
 
@@ -39,7 +39,10 @@ export function noteImage(
   const all = parseVersions(host.files.read(historyFile(host, name)));
   if (image === deployed || (deployed === undefined && all.some((one) => one.image === image))) return;
   const others = all.filter((one) => one.image !== image && one.image !== deployed);
-  const kept = [{ generation, image }, ...others].slice(0, deployed === undefined ? KEPT : KEPT - 1);
+  const retained = [{ generation, image }, ...others].slice(
+    0,
+    deployed === undefined ? RETAINED : RETAINED - 1,
+  );
   host.files.makeFolder(`${pinsFolder(host)}/${name}`, 0o700);
-  host.files.write(historyFile(host, name), formatVersions(kept));
+  host.files.write(historyFile(host, name), formatVersions(retained));
 }

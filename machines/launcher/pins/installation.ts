@@ -19,8 +19,8 @@ export function chosenPin(
   const tag = tagOf(uploaded);
   if (tag === undefined) return undefined;
   const own = currentOf(host, name);
-  const word = pin ?? (own === undefined ? readHandOver(host, name)?.pin : undefined);
-  const current = word === undefined ? pinOf(host, name, own?.definition) : parsePin(word, tag);
+  const token = pin ?? (own === undefined ? readHandOver(host, name)?.pin : undefined);
+  const current = token === undefined ? pinOf(host, name, own?.definition) : parsePin(token, tag);
   const known = [...pulls.map((one) => parsePin(one, tag)), current].find((one) => one?.tag === tag);
   // Without a current one, the definitions may be damaged, and the stored pin applies.
   if (known !== undefined || own === undefined) return known ?? { tag };

@@ -6,7 +6,7 @@ import { labelOf, parseJson, type TaskInfo } from "../../runtime/model/definitio
 import { isSteady, type Task } from "../../runtime/model/view";
 import type { Host } from "../../runtime/system/ports";
 import { readPrevious } from "../commands/services/previous";
-import type { Launcher, Part } from "../daemon/part";
+import type { Launcher, Controller } from "../daemon/controller";
 import { jobFile, jobNames } from "../jobs/job-files";
 import { parseRuns } from "../jobs/runs";
 import { readDefinition, type Service } from "../model/declared";
@@ -36,10 +36,10 @@ interface Unpinned {
   readonly hashes: ReadonlySet<string | undefined>;
   readonly isFloating: boolean;
   /** The framework of the last query, the time for the next query, and the pause before it. */
-  asked?: { readonly framework: string; readonly nextAt: number; readonly pauseSec: number };
+  lastQuery?: { readonly framework: string; readonly nextAt: number; readonly pauseSec: number };
 }
 
-export function pinsPart(launcher: Launcher): Part {
+export function pinController(launcher: Launcher): Controller {
   const { host } = launcher;
   const { files, clock, periods } = host;
   const unpinned = new Set<Unpinned>();
@@ -51,15 +51,15 @@ export function pinsPart(launcher: Launcher): Part {
       for (const lacking of updatePins(host, one, launcher.services.get(one))) unpinned.add(lacking);
   }
 
-  function step(): undefined {
+  function reconcile(): undefined {
     const tasks = Map.groupBy(unpinned.size === 0 ? [] : launcher.view.tasks, ({ service }) => service);
     for (const one of unpinned) {
       const start = launcher.services.has(one.name) ? goodTask(one, tasks.get(one.name)) : goodRun(one);
       if (start === undefined) continue;
-      const asked = one.asked?.framework === start.framework ? one.asked : undefined;
-      if (asked !== undefined && clock.elapsed() < asked.nextAt) continue;
-      const pauseSec = Math.min(2 * (asked?.pauseSec ?? 1), LONGEST_PAUSE_SEC);
-      one.asked = { framework: start.framework, nextAt: clock.elapsed() + pauseSec, pauseSec };
+      const lastQuery = one.lastQuery?.framework === start.framework ? one.lastQuery : undefined;
+      if (lastQuery !== undefined && clock.elapsed() < lastQuery.nextAt) continue;
+      const pauseSec = Math.min(2 * (lastQuery?.pauseSec ?? 1), LONGEST_PAUSE_SEC);
+      one.lastQuery = { framework: start.framework, nextAt: clock.elapsed() + pauseSec, pauseSec };
       pin(one, start).catch((error: Error) =>
         host.log(`${start.id}: cannot pin its image: ${error.message}`),
       );
@@ -89,7 +89,7 @@ export function pinsPart(launcher: Launcher): Part {
     await recordDigest(host, name, tag, digest);
   }
 
-  return { step, reload };
+  return { reconcile, reload };
 }
 
 /** Makes the pins of a service or a job fit its definitions, and returns the tags that lack one. */

@@ -19,7 +19,7 @@ export const pinFile = (host: Store, name: string, tag: string): string =>
 
 export const isDigest = (text = ""): boolean => /^sha256:[0-9a-f]{64}$/.test(text);
 
-/** Whether a definition has agents ask the registry for the newest image: see `asksForLatest`. */
+/** Whether a definition has agents ask the registry for the newest image: see `withUncachedLatest`. */
 export function isFloating(definition: TaskInfo | undefined): boolean {
   return definition?.container?.mesos?.image?.cached === false;
 }

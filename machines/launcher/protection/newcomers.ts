@@ -1,7 +1,7 @@
 import { parseJson } from "../../runtime/model/definition";
 import type { TaskJson } from "../../runtime/model/mesos-json";
 import { type Task, type View, viewOf } from "../../runtime/model/view";
-import type { Launcher } from "../daemon/part";
+import type { Launcher } from "../daemon/controller";
 
 /** The tasks that have got an address since the view. The next view of a large cluster can take a second, and they wait for their rules. */
 export class Newcomers {
@@ -15,7 +15,7 @@ export class Newcomers {
   ) {}
 
   /** Fetches the task of a framework from the leader, and caches it until a newer view has come. */
-  public async ask(framework: string): Promise<void> {
+  public async fetchTask(framework: string): Promise<void> {
     const { host, view } = this.launcher;
     let isOutdated = false;
     void this.launcher.refresh().then(() => {
@@ -24,8 +24,8 @@ export class Newcomers {
     });
     if (view.leader === undefined || this.tasks.has(framework)) return;
     const { id, endpoint } = view.leader;
-    const answer = await host.mesos.read(endpoint, `/tasks?framework_id=${encodeURIComponent(framework)}`);
-    const { tasks } = parseJson<{ tasks?: TaskJson[] }>(answer) ?? {};
+    const response = await host.mesos.read(endpoint, `/tasks?framework_id=${encodeURIComponent(framework)}`);
+    const { tasks } = parseJson<{ tasks?: TaskJson[] }>(response) ?? {};
     const frameworks = [{ id: framework, name: "", connected: true, tasks }];
     const [task] = viewOf({ id, leader: `master@${endpoint}`, frameworks }, host.clock.now()).tasks;
     if (isOutdated || task?.address === undefined) return;

@@ -18,10 +18,10 @@ export function readPolicy(host: Store, name: string): Policy | undefined {
 }
 
 /** Notes the links that a service is about to lose. Its replicas need them until the deploy has updated them, and after a rollback. */
-export function keepFormerLinks(host: Store, name: string, next: Policy = {}): void {
+export function retainFormerLinks(host: Store, name: string, next: Policy = {}): void {
   const key = ({ to, protocol, port }: PolicyLink): string => `${to} ${protocol} ${port}`;
-  const kept = new Set(next.links?.map(key));
-  const lost = (readPolicy(host, name)?.links ?? []).filter((link) => !kept.has(key(link)));
+  const remaining = new Set(next.links?.map(key));
+  const lost = (readPolicy(host, name)?.links ?? []).filter((link) => !remaining.has(key(link)));
   const file = `${formerLinksFolder(host)}/${name}`;
   if (lost.length === 0 || next.keepsFormer !== true) return host.files.remove(file);
   host.files.makeFolder(formerLinksFolder(host), 0o700);

@@ -11,7 +11,7 @@ import {
 import type { Rows } from "../../runtime/feed/table";
 import { hostOf, isLive } from "../../runtime/model/mesos-json";
 import { hasSameLists, isSettled, type View } from "../../runtime/model/view";
-import type { Launcher, Part, Update } from "../daemon/part";
+import type { Launcher, Controller, Update } from "../daemon/controller";
 import type { TopicWriter } from "../feed/broadcast";
 import { amendedNames, amendmentFile } from "../model/amendment";
 import { isDamaged } from "../model/damage";
@@ -33,7 +33,7 @@ interface Published {
   readonly policies: Policies;
 }
 
-export class ProtectionPublisher implements Part {
+export class ProtectionPublisher implements Controller {
   private readonly policies = new Map<string, Policy>();
   private readonly refusals: RefusalLog;
   private readonly newcomers: Newcomers;
@@ -78,11 +78,11 @@ export class ProtectionPublisher implements Part {
   public update({ framework, state }: Update): void {
     if (!this.isUsed && !this.writer.isWanted) return;
     const task = this.launcher.view.tasks.find((one) => one.framework === framework);
-    if (task?.address === undefined && isLive(state)) void this.newcomers.ask(framework);
+    if (task?.address === undefined && isLive(state)) void this.newcomers.fetchTask(framework);
     else if (state !== "TASK_RUNNING") void this.launcher.refresh();
   }
 
-  public step(): undefined {
+  public reconcile(): undefined {
     const { launcher, writer } = this;
     const { host, view, leads } = launcher;
     // The tasks of agents that a new leader lacks would lose their links. Meanwhile, agents keep the rules that they have.

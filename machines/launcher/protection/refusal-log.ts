@@ -1,10 +1,10 @@
 import type { Policies } from "../../runtime/feed/network-tables";
-import type { Launcher } from "../daemon/part";
+import type { Launcher } from "../daemon/controller";
 import { membersOf } from "./members";
 import {
   isDeclared,
   isDropped,
-  type KeptRefusal,
+  type StoredRefusal,
   readRefusals,
   type Refusal,
   refusalsFile,
@@ -13,8 +13,8 @@ import {
 } from "./refusals";
 
 /** The pause between two rounds of all agents, and how long a refusal stays listed after the last try. */
-const ASK_SEC = 10;
-const KEEP_SEC = 3600;
+const POLL_SEC = 10;
+const RETENTION_SEC = 3600;
 
 /** A task that scans ports must not fill the memory or the events, or hide the refusals of others. */
 const MOST = { ofService: 10, inAll: 500 };
@@ -26,34 +26,35 @@ const keyOf = ({ service, to, protocol, port }: Refusal): string => `${service} 
 
 /** Collects the refusals of all agents, and records an event for each new one. Every master does. */
 export class RefusalLog {
-  private readonly kept: Map<string, Refusal>;
-  private askAt = 0;
+  private readonly retained: Map<string, Refusal>;
+  private pollAt = 0;
   private written = "";
 
   constructor(
     private readonly launcher: Launcher,
     private readonly policies: Policies,
   ) {
-    this.kept = new Map(readRefusals(launcher.host).map((one) => [keyOf(one), one]));
+    this.retained = new Map(readRefusals(launcher.host).map((one) => [keyOf(one), one]));
   }
 
   /** Polls the agents in the background when it is time. */
   public follow(): void {
     const { host } = this.launcher;
-    if (host.clock.elapsed() < this.askAt) return;
-    this.askAt = Infinity;
-    void this.ask()
+    if (host.clock.elapsed() < this.pollAt) return;
+    this.pollAt = Infinity;
+    void this.poll()
       .catch((error: Error) => host.log(`cannot keep the refused connections: ${error.message}`))
-      .then(() => (this.askAt = host.clock.elapsed() + ASK_SEC));
+      .then(() => (this.pollAt = host.clock.elapsed() + POLL_SEC));
   }
 
   /** Forgets those that are old or declared by now, and writes the rest. */
   public save(): void {
     const { host } = this.launcher;
-    for (const [key, one] of this.kept)
-      if (one.time < host.clock.now() - KEEP_SEC || isDeclared(one, this.policies)) this.kept.delete(key);
-    if (this.kept.size === 0 && !host.files.exists(refusalsFile(host))) return;
-    const listed = [...this.kept.values()].map((one): KeptRefusal => ({
+    for (const [key, one] of this.retained)
+      if (one.time < host.clock.now() - RETENTION_SEC || isDeclared(one, this.policies))
+        this.retained.delete(key);
+    if (this.retained.size === 0 && !host.files.exists(refusalsFile(host))) return;
+    const listed = [...this.retained.values()].map((one): StoredRefusal => ({
       ...one,
       text: refusalText(one, this.policies),
       isDropped: isDropped(one, this.policies),
@@ -63,23 +64,23 @@ export class RefusalLog {
     this.written = text;
   }
 
-  private async ask(): Promise<void> {
+  private async poll(): Promise<void> {
     const { host, view } = this.launcher;
     const agents = view.agents.filter(({ isReachable }) => isReachable);
     const reports = await Promise.all(agents.map(({ endpoint }) => host.mesos.read(endpoint, REPORT_PATH)));
     for (const one of refusalsIn(reports.join("\n"), membersOf(this.launcher.view)))
-      if (!isDeclared(one, this.policies)) this.keep({ ...one, time: host.clock.now() });
+      if (!isDeclared(one, this.policies)) this.retain({ ...one, time: host.clock.now() });
     this.save();
   }
 
-  private keep(refusal: Refusal): void {
+  private retain(refusal: Refusal): void {
     const { service, time } = refusal;
-    if (!this.kept.has(keyOf(refusal))) {
-      const own = [...this.kept.values()].filter((one) => one.service === service);
-      if (own.length >= MOST.ofService || this.kept.size >= MOST.inAll) return;
+    if (!this.retained.has(keyOf(refusal))) {
+      const own = [...this.retained.values()].filter((one) => one.service === service);
+      if (own.length >= MOST.ofService || this.retained.size >= MOST.inAll) return;
       const reason = refusalText(refusal, this.policies);
       this.launcher.note({ time: Math.floor(time), kind: "refused", service, reason });
     }
-    this.kept.set(keyOf(refusal), refusal);
+    this.retained.set(keyOf(refusal), refusal);
   }
 }

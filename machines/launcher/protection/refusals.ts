@@ -88,15 +88,15 @@ export function refusalText(refusal: Refusal, policies: Policies): string {
 }
 
 /** The refusals of the last hour, which the launcher's process stores for `status`. */
-export type KeptRefusal = Refusal & { readonly text: string; readonly isDropped: boolean };
+export type StoredRefusal = Refusal & { readonly text: string; readonly isDropped: boolean };
 
 export const refusalsFile = ({ paths }: Pick<Host, "paths">): string => `${paths.run}/refusals.json`;
 
-export function readRefusals(host: Store): KeptRefusal[] {
-  return parseJson<KeptRefusal[]>(host.files.read(refusalsFile(host))) ?? [];
+export function readRefusals(host: Store): StoredRefusal[] {
+  return parseJson<StoredRefusal[]>(host.files.read(refusalsFile(host))) ?? [];
 }
 
 /** The dropped connections of a service or a job, which may be why it fails. */
-export function droppedOf(host: Store, name: string): KeptRefusal[] {
+export function droppedOf(host: Store, name: string): StoredRefusal[] {
   return readRefusals(host).filter((one) => one.service === name && one.isDropped);
 }

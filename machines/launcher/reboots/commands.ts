@@ -1,9 +1,9 @@
 /** The commands of `order-reboots`. The command `cdktf-mesos` reads the output of `status` and the exit code of `hold`. */
 import { dirname } from "node:path";
 import type { FirstMaster } from "./first-master";
-import { takeStep } from "./order";
-import { outageOf, readLine, readTurn } from "./records";
-import { isOverdue } from "./turn-rules";
+import { reconcileReboots } from "./order";
+import { outageOf, readLine, readLock } from "./records";
+import { isOverdue } from "./lock-rules";
 
 /** The exit code of `hold` while a machine is being rebooted. */
 const IS_REBOOTING = 3;
@@ -17,7 +17,7 @@ export interface Result {
 
 /** Reconciles once, and answers `follow-reboots` with `reboot ADDRESS BOOT` or `rest SECONDS`. */
 export async function step(host: FirstMaster): Promise<Result> {
-  const next = await takeStep(host);
+  const next = await reconcileReboots(host);
   return {
     line: "order" in next ? `reboot ${next.order.address} ${next.order.boot}` : `rest ${next.restSec}`,
   };
@@ -25,21 +25,21 @@ export async function step(host: FirstMaster): Promise<Result> {
 
 /** Reports a machine that is being rebooted, has not come back, or had to wait. */
 export function status(host: FirstMaster): Result {
-  const turn = readTurn(host);
-  if (turn === undefined) return { line: readLine(host, host.paths.waits) };
-  if (turn.step === "draining" || !isOverdue(turn))
-    return { line: `${turn.address} is being rebooted for updates${outageOf(host, turn)}` };
-  const time = new Date((host.clock.now() - turn.ageSec) * 1000).toISOString().slice(0, 16).replace("T", " ");
+  const lock = readLock(host);
+  if (lock === undefined) return { line: readLine(host, host.paths.waits) };
+  if (lock.phase === "draining" || !isOverdue(lock))
+    return { line: `${lock.address} is being rebooted for updates${outageOf(host, lock)}` };
+  const time = new Date((host.clock.now() - lock.ageSec) * 1000).toISOString().slice(0, 16).replace("T", " ");
   return {
-    line: `${turn.address} has not come back from its reboot for updates at ${time} UTC, so no other machine reboots; start or replace it`,
+    line: `${lock.address} has not come back from its reboot for updates at ${time} UTC, so no other machine reboots; start or replace it`,
   };
 }
 
 /** Suspends further reboots. A machine that has not come back must not keep its owner from replacing it. */
 export function hold(host: FirstMaster): Result {
   // An empty file also fits on a full disk.
-  host.files.makeFolder(dirname(host.paths.held), 0o755);
-  host.files.write(host.paths.held, "", 0o644);
-  const turn = readTurn(host);
-  return { code: turn === undefined || isOverdue(turn) ? 0 : IS_REBOOTING };
+  host.files.makeFolder(dirname(host.paths.suspension), 0o755);
+  host.files.write(host.paths.suspension, "", 0o644);
+  const lock = readLock(host);
+  return { code: lock === undefined || isOverdue(lock) ? 0 : IS_REBOOTING };
 }

@@ -14,13 +14,13 @@ export interface RebootPaths extends Pick<Host["paths"], "run" | "facts" | "rout
   /** A deploy writes `AGENTS MASTERS HOURS [TIME_ZONE]` here, or removes the file to turn reboots off. */
   readonly plan: string;
   /** `PHASE ADDRESS BOOT NAME [both]` of the machine with the reboot lock. The file's time is when that phase began. */
-  readonly turn: string;
+  readonly lock: string;
   /** A folder with a file for each address, which has the time and the outcome of its last try. */
   readonly tried: string;
   /** Why machines that need a reboot have not got it, as a sentence. */
   readonly waits: string;
   /** `renew` has it touched before each machine. */
-  readonly held: string;
+  readonly suspension: string;
   readonly settings: string;
   readonly timeZones: string;
   /** The script that runs one check of the cluster. */
@@ -29,14 +29,14 @@ export interface RebootPaths extends Pick<Host["paths"], "run" | "facts" | "rout
 
 /** @param system as for `pathsOf` */
 export function rebootPaths(paths: Host["paths"], system = ""): RebootPaths {
-  const records = dirname(paths.rebootTurn);
+  const records = dirname(paths.rebootLock);
   return {
     ...paths,
     plan: `${system}/etc/cdktf-mesos/reboots`,
-    turn: paths.rebootTurn,
+    lock: paths.rebootLock,
     tried: `${records}/tried`,
     waits: `${records}/waits`,
-    held: `${records}/held`,
+    suspension: `${records}/held`,
     settings: `${system}/etc/cdktf-mesos/node.env`,
     timeZones: `${system}/usr/share/zoneinfo`,
     check: `${system}/opt/cdktf-mesos/bin/cluster-check`,

@@ -3,7 +3,7 @@ import type { MasterState } from "../../runtime/model/mesos-json";
 import { readRouterSettings } from "../../runtime/router/routes";
 import type { FirstMaster } from "./first-master";
 import { closedFor } from "./hours";
-import { commonObstacle, taskObstacles } from "./obstacles";
+import { commonBlocker, taskBlockers } from "./blockers";
 import { checkCluster, runForAgent, timeOfDay } from "./programs";
 import {
   ageOf,
@@ -13,21 +13,21 @@ import {
   readLine,
   readMasters,
   readPlan,
-  readTurn,
+  readLock,
   writeLine,
-  writeTurn,
+  writeLock,
 } from "./records";
-import { askLeader, askMachines } from "./survey";
+import { queryLeader, queryMachines } from "./survey";
 import {
   activeAgents,
   AGAIN_SEC,
   type Boot,
-  decideTurn,
+  decideReboot,
   type Findings,
   isOverdue,
-  orderOfTurns,
-  type Turn,
-} from "./turn-rules";
+  rebootOrder,
+  type RebootLock,
+} from "./lock-rules";
 
 /** The machine that is to reboot now, or else for how long no further pass is needed, unless the plan changes. */
 export type Outcome = { readonly order: Boot } | { readonly restSec: number };
@@ -36,9 +36,9 @@ const GO_ON = { restSec: 0 };
 /** While only an update, or the owner of the cluster, can change anything. */
 const WATCH = { restSec: 60 };
 
-export async function takeStep(host: FirstMaster): Promise<Outcome> {
-  const [plan, turn] = [readPlan(host), readTurn(host)];
-  if (turn !== undefined) return followTurn(host, plan, turn);
+export async function reconcileReboots(host: FirstMaster): Promise<Outcome> {
+  const [plan, lock] = [readPlan(host), readLock(host)];
+  if (lock !== undefined) return followReboot(host, plan, lock);
   return plan === undefined ? WATCH : look(host, plan);
 }
 
@@ -47,9 +47,9 @@ async function look(host: FirstMaster, plan: Plan): Promise<Outcome> {
   const time = await timeOfDay(host, plan.zone);
   const closedSec = time === undefined ? 0 : closedFor(plan.hours, time);
   if (closedSec > 0 && !host.files.exists(host.paths.waits)) return { restSec: closedSec };
-  const state = await askLeader(host);
+  const state = await queryLeader(host);
   if (state === undefined) return WATCH;
-  const reports = await askMachines(host, orderOfTurns(state, readMasters(host)));
+  const reports = await queryMachines(host, rebootOrder(state, readMasters(host)));
   const waiting = reports.filter(({ needsReboot }) => needsReboot);
   if (waiting.length === 0) {
     host.files.remove(host.paths.waits);
@@ -73,12 +73,12 @@ async function choose(
     postpone(host, waiting, ...waiting.map((machine) => readLine(host, triedFile(host, machine))));
     return WATCH;
   }
-  const common = await commonObstacle(host, plan);
-  const obstacleAt = taskObstacles(state, readMasters(host));
+  const common = await commonBlocker(host, plan);
+  const blockerAt = taskBlockers(state, readMasters(host));
   const reasons: string[] = [];
   for (const machine of due) {
-    const reason = common ?? obstacleAt(machine.address);
-    if (reason === undefined) return beginTurn(host, plan, await withRoles(host, machine));
+    const reason = common ?? blockerAt(machine.address);
+    if (reason === undefined) return beginReboot(host, plan, await withRoles(host, machine));
     reasons.push(reason);
   }
   postpone(host, waiting, ...reasons);
@@ -88,7 +88,7 @@ async function choose(
 /** Asks the leader again, as the machine's agent may have registered only just before all were counted. */
 async function withRoles(host: FirstMaster, machine: Boot): Promise<Boot> {
   const hasBothRoles =
-    !isAgent(host, machine) && activeAgents(await askLeader(host)).includes(machine.address);
+    !isAgent(host, machine) && activeAgents(await queryLeader(host)).includes(machine.address);
   return hasBothRoles ? { ...machine, hasBothRoles } : machine;
 }
 
@@ -102,56 +102,56 @@ function postpone(host: FirstMaster, waiting: readonly Boot[], ...reasons: strin
 }
 
 /** The drain takes minutes, so everything is checked again after it. `renew` relies on that: it suspends reboots, then checks the lock. */
-async function beginTurn(host: FirstMaster, plan: Plan, machine: Boot): Promise<Outcome> {
+async function beginReboot(host: FirstMaster, plan: Plan, machine: Boot): Promise<Outcome> {
   const { address } = machine;
   host.log(`${address} is next to reboot${outageOf(host, machine)}`);
-  writeTurn(host, "draining", machine);
+  writeLock(host, "draining", machine);
   if (!(await runForAgent(host, "relieve-agent", machine)))
     return cancel(host, machine, "its tasks could not be moved");
   const reason =
-    (await commonObstacle(host, plan, address)) ??
-    taskObstacles(await askLeader(host), readMasters(host))(address);
+    (await commonBlocker(host, plan, address)) ??
+    taskBlockers(await queryLeader(host), readMasters(host))(address);
   if (reason !== undefined) return cancel(host, machine, reason);
-  writeTurn(host, "ordered", machine);
+  writeLock(host, "ordered", machine);
   return { order: machine };
 }
 
-async function followTurn(host: FirstMaster, plan: Plan | undefined, turn: Turn): Promise<Outcome> {
-  const decision = decideTurn(turn, await examine(host, plan, turn));
+async function followReboot(host: FirstMaster, plan: Plan | undefined, lock: RebootLock): Promise<Outcome> {
+  const decision = decideReboot(lock, await examine(host, plan, lock));
   switch (decision.action) {
     case "order":
-      return { order: turn };
+      return { order: lock };
     case "wait":
-      return isOverdue(turn) ? WATCH : GO_ON;
+      return isOverdue(lock) ? WATCH : GO_ON;
     case "await-balancer":
-      writeTurn(host, "back", turn);
+      writeLock(host, "back", lock);
       return GO_ON;
     case "cancel":
-      return cancel(host, turn, decision.reason);
+      return cancel(host, lock, decision.reason);
     case "finish":
-      return finish(host, turn, decision.reason);
+      return finish(host, lock, decision.reason);
   }
 }
 
-async function examine(host: FirstMaster, plan: Plan | undefined, turn: Turn): Promise<Findings> {
-  const runsTasks = isAgent(host, turn);
-  const boot = (await askMachines(host, [turn.address]))[0]?.boot;
-  const hasRebooted = boot !== undefined && boot !== turn.boot;
+async function examine(host: FirstMaster, plan: Plan | undefined, lock: RebootLock): Promise<Findings> {
+  const runsTasks = isAgent(host, lock);
+  const boot = (await queryMachines(host, [lock.address]))[0]?.boot;
+  const hasRebooted = boot !== undefined && boot !== lock.boot;
   const { networkBalancer = false } = readRouterSettings(host.files, host.paths.routerSettings);
   return {
     boot,
-    isBack: hasRebooted && (!runsTasks || activeAgents(await askLeader(host)).includes(turn.address)),
-    hasLeft: await hasLeft(host, plan, turn),
+    isBack: hasRebooted && (!runsTasks || activeAgents(await queryLeader(host)).includes(lock.address)),
+    hasLeft: await hasLeft(host, plan, lock),
     isBehindBalancer: runsTasks && networkBalancer,
     areRebootsOn: plan !== undefined,
   };
 }
 
 /** A deploy writes the plan whenever it has added, replaced or removed a machine. Whether all are there is checked before each reboot. */
-async function hasLeft(host: FirstMaster, plan: Plan | undefined, turn: Turn): Promise<boolean> {
-  if (ageOf(host, host.paths.plan) < ageOf(host, host.paths.turn)) return true;
-  if (!plan?.isElastic || !isOverdue(turn)) return false;
-  return (await checkCluster(host, "gone", turn.name.replace(/\..*/, ""))).holds;
+async function hasLeft(host: FirstMaster, plan: Plan | undefined, lock: RebootLock): Promise<boolean> {
+  if (ageOf(host, host.paths.plan) < ageOf(host, host.paths.lock)) return true;
+  if (!plan?.isElastic || !isOverdue(lock)) return false;
+  return (await checkCluster(host, "gone", lock.name.replace(/\..*/, ""))).hasPassed;
 }
 
 /** Until the agent is in use again, the lock stays, and the next pass tries again. */
@@ -159,7 +159,7 @@ async function cancel(host: FirstMaster, machine: Boot, reason: string): Promise
   writeLine(host, triedFile(host, machine), reason);
   host.log(`${machine.address} does not reboot: ${reason}`);
   const isInUse = await runForAgent(host, "reuse-agent", machine);
-  if (isInUse || isOverdue({ ageSec: ageOf(host, host.paths.turn) })) host.files.remove(host.paths.turn);
+  if (isInUse || isOverdue({ ageSec: ageOf(host, host.paths.lock) })) host.files.remove(host.paths.lock);
   return GO_ON;
 }
 
@@ -167,7 +167,7 @@ function finish(host: FirstMaster, machine: Boot, reason: string): Outcome {
   // This is shown only if the machine still needs a reboot.
   writeLine(host, triedFile(host, machine), "its last reboot has not helped");
   host.log(`${machine.address} ${reason}`);
-  host.files.remove(host.paths.turn);
+  host.files.remove(host.paths.lock);
   host.files.remove(host.paths.waits);
   return GO_ON;
 }

@@ -4,7 +4,7 @@ import { parseJson } from "../../runtime/model/definition";
 import { installedRoot } from "../model/installed-root";
 import type { FirstMaster } from "./first-master";
 import { isAgent } from "./records";
-import type { Boot } from "./turn-rules";
+import type { Boot } from "./lock-rules";
 
 /** Runs a command of the launcher for a machine, if that is an agent and the cluster has tasks. False if it fails. */
 export async function runForAgent(
@@ -37,9 +37,9 @@ export async function checkCluster(
   { processes, paths }: FirstMaster,
   check: "masters" | "agents" | "mesh" | "zookeeper" | "gone",
   ...args: readonly (string | number | boolean)[]
-): Promise<{ readonly holds: boolean; readonly details: string }> {
+): Promise<{ readonly hasPassed: boolean; readonly details: string }> {
   const { code, stdout, stderr } = await processes.run(paths.check, [check, ...args.map(String)]);
-  return { holds: code === 0, details: `${stdout}${stderr}`.trim() };
+  return { hasPassed: code === 0, details: `${stdout}${stderr}`.trim() };
 }
 
 /**

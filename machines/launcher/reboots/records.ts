@@ -3,7 +3,7 @@ import { dirname } from "node:path";
 import { parseSettings } from "../../runtime/model/settings";
 import type { FirstMaster } from "./first-master";
 import { zoneOfRegion } from "./hours";
-import type { Boot, Turn } from "./turn-rules";
+import type { Boot, RebootLock } from "./lock-rules";
 
 /** The machines that the cluster must have, and when they may reboot. */
 export interface Plan {
@@ -47,14 +47,14 @@ export function outageOf(host: FirstMaster, machine: Boot): string {
 }
 
 /** Undefined if no machine has the reboot lock. */
-export function readTurn(host: FirstMaster): Turn | undefined {
+export function readLock(host: FirstMaster): RebootLock | undefined {
   // In this order, because another process may release the lock in between.
-  const ageSec = ageOf(host, host.paths.turn);
-  const [step, address, boot = "", name = "", roles] = readLine(host, host.paths.turn).split(" ");
+  const ageSec = ageOf(host, host.paths.lock);
+  const [phase, address, boot = "", name = "", roles] = readLine(host, host.paths.lock).split(" ");
   return address === undefined
     ? undefined
     : {
-        step: step as Turn["step"],
+        phase: phase as RebootLock["phase"],
         address,
         boot,
         name,
@@ -63,12 +63,12 @@ export function readTurn(host: FirstMaster): Turn | undefined {
       };
 }
 
-export function writeTurn(
+export function writeLock(
   host: FirstMaster,
-  step: Turn["step"],
+  phase: RebootLock["phase"],
   { address, boot, name, hasBothRoles }: Boot,
 ): void {
-  writeLine(host, host.paths.turn, `${step} ${address} ${boot} ${name}${hasBothRoles ? " both" : ""}`);
+  writeLine(host, host.paths.lock, `${phase} ${address} ${boot} ${name}${hasBothRoles ? " both" : ""}`);
 }
 
 /** The seconds since a file was changed; infinite if there is none. */

@@ -4,7 +4,7 @@ import { parseJson } from "../../runtime/model/definition";
 import type { MasterState } from "../../runtime/model/mesos-json";
 import type { FirstMaster } from "./first-master";
 import { readMasters } from "./records";
-import type { Boot } from "./turn-rules";
+import type { Boot } from "./lock-rules";
 
 /** So many machines are asked at once, which keeps a large cluster below the limit of open files. */
 const AT_ONCE = 50;
@@ -17,7 +17,7 @@ export interface Report extends Boot {
 }
 
 /** `/state` of the leading master. The others only redirect. */
-export async function askLeader(host: FirstMaster): Promise<MasterState | undefined> {
+export async function queryLeader(host: FirstMaster): Promise<MasterState | undefined> {
   for (const master of readMasters(host)) {
     const state = parseJson<MasterState>(await host.mesos.read(`${master}:${MESOS_MASTER_PORT}`, "/state"));
     if (state?.leader !== undefined) return state;
@@ -26,9 +26,9 @@ export async function askLeader(host: FirstMaster): Promise<MasterState | undefi
 }
 
 /** The reports of those machines that answer, in the given order. */
-export async function askMachines(host: FirstMaster, addresses: readonly string[]): Promise<Report[]> {
+export async function queryMachines(host: FirstMaster, addresses: readonly string[]): Promise<Report[]> {
   const masters = readMasters(host);
-  const ask = async (address: string): Promise<Report[]> => {
+  const query = async (address: string): Promise<Report[]> => {
     const [port, role] = masters.includes(address)
       ? [MESOS_MASTER_PORT, "master"]
       : [MESOS_AGENT_PORT, "slave"];
@@ -38,6 +38,6 @@ export async function askMachines(host: FirstMaster, addresses: readonly string[
   };
   const reports: Report[][] = [];
   for (let first = 0; first < addresses.length; first += AT_ONCE)
-    reports.push(...(await Promise.all(addresses.slice(first, first + AT_ONCE).map(ask))));
+    reports.push(...(await Promise.all(addresses.slice(first, first + AT_ONCE).map(query))));
   return reports.flat();
 }

@@ -7,7 +7,7 @@ import { type History, HISTORY_PREFIX, type LiveTask } from "../../../lib/contra
 import { liveAt, mergedHistory, NO_HISTORY } from "../../protocol/release-history";
 import { parseJson } from "../../runtime/model/definition";
 import type { Host, Store } from "../../runtime/system/ports";
-import { holding } from "../commands/command";
+import { withNamedLock } from "../commands/command";
 import { handOverFile, readHandOver } from "../hand-over/files";
 
 /** The limits of the releases in a history. */
@@ -50,7 +50,7 @@ export function readLive(host: Store): Live | undefined {
 /** A full disk loses the record, but must not fail the change that it is about. */
 export async function changeHistory(host: Host, change: (old: History) => History): Promise<void> {
   const { files } = host;
-  await holding(host, "releases", async () => {
+  await withNamedLock(host, "releases", async () => {
     const [handed, old] = [handedNames(host), readHistory(host)];
     const changed = change(old);
     if (changed === old) return;

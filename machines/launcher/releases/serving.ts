@@ -1,6 +1,6 @@
 import type { LiveTask } from "../../../lib/contracts/release-format";
 import { isSteady } from "../../runtime/model/view";
-import type { Launcher, Part } from "../daemon/part";
+import type { Launcher, Controller } from "../daemon/controller";
 import { rounded } from "../events/changes";
 import { hasCompleted } from "../model/declared";
 import { historyMark, readLive } from "./history-file";
@@ -9,7 +9,7 @@ import { amend } from "./record";
 const RETRY_SEC = 60;
 
 /** Records when the new version of a service begins to serve: with the first replica that stays healthy for as long as a deploy waits. */
-export function servingPart(launcher: Launcher): Part {
+export function servingController(launcher: Launcher): Controller {
   const { host } = launcher;
   let mark: string | undefined;
   let awaited: readonly LiveTask[] = [];
@@ -29,7 +29,7 @@ export function servingPart(launcher: Launcher): Part {
   }
 
   return {
-    step(): undefined {
+    reconcile(): undefined {
       if (isWriting) return;
       const before = mark;
       mark = historyMark(host);

@@ -1,14 +1,14 @@
 /** Decides which agent gets the credentials of which role. It is stateless, so any master can respond. */
 import { BACKUP_RESOURCE } from "../../../lib/contracts/backup-job";
 import { Aws } from "../../runtime/aws/aws";
-import { assumeRole, type RoleAnswer } from "../../runtime/aws/sts";
+import { assumeRole, type RoleResponse } from "../../runtime/aws/sts";
 import type { RoleRequest } from "../../runtime/feed/messages";
 import { valueIn } from "../../runtime/model/definition";
 import { isName } from "../../runtime/model/ids";
 import { type AgentJson, endpointOf, hostOf, isLive, type MasterState } from "../../runtime/model/mesos-json";
 import { NO_LEADER } from "../../runtime/model/view";
 import type { Host } from "../../runtime/system/ports";
-import type { Launcher } from "../daemon/part";
+import type { Launcher } from "../daemon/controller";
 import { readJobDefinition } from "../jobs/job-files";
 import { ROLE_LABEL, roleOf, sessionOf } from "./definition";
 
@@ -26,7 +26,7 @@ export class RoleIssuer {
   }
 
   /** @param caller the address from which the connection comes. All nodes know the feed's secret, so only this tells them apart */
-  public async answer(request: RoleRequest, caller: string): Promise<RoleAnswer> {
+  public async respond(request: RoleRequest, caller: string): Promise<RoleResponse> {
     let grant = this.grantFor(request, caller);
     if (grant === undefined) {
       // A container that is just starting is not in the last view.

@@ -3,7 +3,7 @@ import type { Hold } from "../../runtime/feed/route-tables";
 import type { Rows } from "../../runtime/feed/table";
 import { isLive } from "../../runtime/model/mesos-json";
 import type { Task } from "../../runtime/model/view";
-import type { Launcher, Update } from "../daemon/part";
+import type { Launcher, Update } from "../daemon/controller";
 import { inUse } from "../model/declared";
 
 /**
@@ -15,7 +15,7 @@ export class Holds {
   /** By service: the task that has left, and when, by `Clock.elapsed`. */
   private readonly current = new Map<string, { readonly task: Task; readonly at: number }>();
   /** The frameworks that are about to end, and were evaluated. Each gets one hold at most. */
-  private judged: ReadonlySet<string> = new Set();
+  private evaluated: ReadonlySet<string> = new Set();
 
   constructor(private readonly launcher: Pick<Launcher, "host" | "view" | "services">) {}
 
@@ -38,9 +38,9 @@ export class Holds {
       ({ framework, route, service }) => leaving.has(framework) && route?.rank && lines.includes(service),
     );
     for (const task of last)
-      if (!this.judged.has(task.framework) && this.isWanted(task) && this.canReturn(task))
+      if (!this.evaluated.has(task.framework) && this.isWanted(task) && this.canReturn(task))
         this.current.set(task.service, { task, at: now });
-    if (view.leader !== undefined) this.judged = new Set(last.map(({ framework }) => framework));
+    if (view.leader !== undefined) this.evaluated = new Set(last.map(({ framework }) => framework));
     for (const [service, { task, at }] of this.current)
       if (now - at >= HOLD_SEC || !this.isWanted(task)) this.current.delete(service);
     return new Map(

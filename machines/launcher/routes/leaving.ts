@@ -7,12 +7,12 @@ import { nextLookSec } from "../../runtime/model/periods";
 import { type Task, type View } from "../../runtime/model/view";
 import type { Host } from "../../runtime/system/ports";
 import type { Context } from "../commands/command";
-import { askLeader } from "../feed/ask-leader";
+import { callLeader } from "../feed/call-leader";
 import { changeMarks, readMarks, timesOfMarks } from "./marks";
 import { readShared } from "./router";
 
 /** The longest pause before a command asks the leader again, in seconds. */
-const ASK_SEC = 0.5;
+const POLL_SEC = 0.5;
 
 /** Marks these tasks as leaving, and waits until they may end. */
 export async function leaveRoutes(context: Context, isLeaving: (task: Task) => boolean): Promise<void> {
@@ -23,7 +23,7 @@ export async function leaveRoutes(context: Context, isLeaving: (task: Task) => b
   if (tasks.length === 0) return;
   const [began, marked] = [clock.elapsed(), markAll(context, tasks)];
   for (let isFirst = true; ; isFirst = false) {
-    const { waits } = (await askLeader(context, view, { leaving: tasks.map((one) => one.framework) })) ?? {};
+    const { waits } = (await callLeader(context, view, { leaving: tasks.map((one) => one.framework) })) ?? {};
     const all = marked.map((seconds, index) =>
       longerWait(waits?.[index], seconds - (clock.elapsed() - began)),
     );
@@ -34,7 +34,7 @@ export async function leaveRoutes(context: Context, isLeaving: (task: Task) => b
       const time = `${waits ? "at most " : ""}${Math.ceil(seconds)}s`;
       context.log(`the routers stop using ${replicas}, which takes ${time}`, "leaving-routes");
     }
-    const pauseSec = nextLookSec(clock.elapsed() - began, ASK_SEC);
+    const pauseSec = nextLookSec(clock.elapsed() - began, POLL_SEC);
     if (waits === undefined || seconds <= pauseSec) return clock.sleep(seconds);
     await clock.sleep(pauseSec);
   }

@@ -1,12 +1,12 @@
-import type { Launcher } from "../daemon/part";
+import type { Launcher } from "../daemon/controller";
 import { otherMasters } from "../daemon/poll";
 import { writeShared } from "./router";
 
 /** Stores the other masters' marks in the file `others`. Each is polled separately, because one that is switched off takes seconds. */
 export class OtherMasters {
-  private readonly answers = new Map<string, string>();
-  private readonly asking = new Set<string>();
-  private askedAt = -Infinity;
+  private readonly responses = new Map<string, string>();
+  private readonly pending = new Set<string>();
+  private requestedAt = -Infinity;
 
   constructor(private readonly launcher: Launcher) {}
 
@@ -14,22 +14,22 @@ export class OtherMasters {
   public follow(tickSec: number): void {
     const { host } = this.launcher;
     const others = otherMasters(host);
-    const answers = others.map((endpoint) => this.answers.get(endpoint));
+    const responses = others.map((endpoint) => this.responses.get(endpoint));
     // Until all have been asked once, the file of an earlier process is more complete.
-    if (!answers.includes(undefined)) writeShared(host, "others", answers.join(""));
-    if (host.clock.elapsed() - this.askedAt < tickSec / 2) return;
-    this.askedAt = host.clock.elapsed();
-    for (const endpoint of others) if (!this.asking.has(endpoint)) void this.ask(endpoint);
+    if (!responses.includes(undefined)) writeShared(host, "others", responses.join(""));
+    if (host.clock.elapsed() - this.requestedAt < tickSec / 2) return;
+    this.requestedAt = host.clock.elapsed();
+    for (const endpoint of others) if (!this.pending.has(endpoint)) void this.fetchMarks(endpoint);
   }
 
-  private async ask(endpoint: string): Promise<void> {
+  private async fetchMarks(endpoint: string): Promise<void> {
     const { host } = this.launcher;
-    this.asking.add(endpoint);
+    this.pending.add(endpoint);
     const marks = (await host.mesos.read(endpoint, "/assets/cdktf-mesos/leaving"))?.trim() ?? "";
-    this.asking.delete(endpoint);
-    const answer = marks === "" ? "" : `${marks}\n`;
-    const isNews = answer !== (this.answers.get(endpoint) ?? "");
-    this.answers.set(endpoint, answer);
+    this.pending.delete(endpoint);
+    const response = marks === "" ? "" : `${marks}\n`;
+    const isNews = response !== (this.responses.get(endpoint) ?? "");
+    this.responses.set(endpoint, response);
     if (isNews) this.launcher.wake();
   }
 }

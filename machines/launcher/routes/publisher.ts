@@ -1,7 +1,7 @@
 /** Publishes which replicas may get requests. Every master does, from its own view, so agents never ask for the state of the cluster. */
 import { HOLDS, SOURCES } from "../../runtime/feed/route-tables";
 import type { Host } from "../../runtime/system/ports";
-import type { Launcher, Part, PollIntervals, Update } from "../daemon/part";
+import type { Launcher, Controller, PollIntervals, Update } from "../daemon/controller";
 import type { TopicWriter } from "../feed/broadcast";
 import { FedTables } from "./fed-tables";
 import { Holds } from "./holds";
@@ -20,7 +20,7 @@ interface Router {
   readonly settings?: string;
 }
 
-export class RoutesPublisher implements Part {
+export class RoutesPublisher implements Controller {
   private readonly host: Host;
   private readonly tables: FedTables;
   private readonly others: OtherMasters;
@@ -57,7 +57,7 @@ export class RoutesPublisher implements Part {
     if (isNews) void this.launcher.refresh();
   }
 
-  public step(): PollIntervals | undefined {
+  public reconcile(): PollIntervals | undefined {
     if (this.isSettingUp || this.host.clock.elapsed() < this.retryAt) return undefined;
     try {
       return this.publish();
@@ -94,7 +94,7 @@ export class RoutesPublisher implements Part {
     }
     this.lastError = "";
     // Until a replica is launched there is no hurry, as it takes some seconds to become healthy.
-    return replicas.isEmpty ? undefined : { stepSec: replicas.tickSec, viewSec: replicas.tickSec };
+    return replicas.isEmpty ? undefined : { reconcileSec: replicas.tickSec, viewSec: replicas.tickSec };
   }
 
   private async setUp(router: Router): Promise<void> {

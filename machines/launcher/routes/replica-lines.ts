@@ -31,18 +31,18 @@ export class ReplicaLines {
     writeShared(host, "leads", view.leader?.address === host.address ? "yes" : "");
     if (view.leader === undefined) return;
     // A new leader knows the tasks of an agent only when that is back.
-    const keepsEarlier = !isSettled(view, host.clock.now(), host.periods);
-    if (keepsEarlier && this.lines === undefined) return;
-    this.build(view, keepsEarlier, leaving);
+    const preservesEarlier = !isSettled(view, host.clock.now(), host.periods);
+    if (preservesEarlier && this.lines === undefined) return;
+    this.build(view, preservesEarlier, leaving);
     this.tickSec = view.tasks.length > FEW_TASKS ? host.periods.VIEW_SEC : 1;
     // The longest time until a router that follows another master knows of a change.
     writeShared(host, "lag", `${Math.ceil(2 * this.tickSec) + ROUTER_SEC}\n`);
   }
 
-  private build(view: View, keepsEarlier: boolean, leaving: readonly string[]): void {
-    const rest = `${keepsEarlier} ${leaving.join(" ")}`;
+  private build(view: View, preservesEarlier: boolean, leaving: readonly string[]): void {
+    const rest = `${preservesEarlier} ${leaving.join(" ")}`;
     if (this.source?.rest === rest && hasSameLists(view, this.source.view)) return;
-    const lines = servedLines(view.tasks, new Set(leaving), keepsEarlier ? this.lines : []);
+    const lines = servedLines(view.tasks, new Set(leaving), preservesEarlier ? this.lines : []);
     if (lines.join("\n") !== this.lines?.join("\n")) this.lines = lines;
     this.source = { view, rest };
   }

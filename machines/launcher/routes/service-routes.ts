@@ -6,7 +6,7 @@ import { namesWith } from "../../runtime/model/paths";
 import { idOf } from "../../runtime/router/encryption";
 import { orderedRoutes, readRouterSettings, type Route } from "../../runtime/router/routes";
 import type { Host } from "../../runtime/system/ports";
-import { Failure, holding } from "../commands/command";
+import { Failure, withNamedLock } from "../commands/command";
 import { isDamaged } from "../model/damage";
 import { type Installed, readServices } from "../model/declared";
 import { routerSecret, writeShared } from "./router";
@@ -117,7 +117,7 @@ export async function installRoutes(host: Host, name: string, line?: string): Pr
 /** Offers the routes of all services to the routers, and lists the names that need a certificate. */
 export function shareRoutes(host: Host): Promise<void> {
   const { files, paths } = host;
-  return holding(host, "routes", async () => {
+  return withNamedLock(host, "routes", async () => {
     const secret = routerSecret(host);
     if (secret === undefined) return;
     const lines = routeLines(host);

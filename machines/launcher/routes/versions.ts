@@ -71,12 +71,12 @@ export async function offerRoutes(
     host.files.remove(awaitedRoutesFile(host, name));
     return installRoutes(host, name, line);
   }
-  holdBack(host, name, { ...next, version });
+  deferRoutes(host, name, { ...next, version });
   for (const one of [name, ...rivals])
     await serveInterim(host, one, servedRoutes(host, one), next, one === name);
 }
 
-function holdBack(host: Host, name: string, awaited: Awaited): void {
+function deferRoutes(host: Host, name: string, awaited: Awaited): void {
   host.files.write(awaitedRoutesFile(host, name), routingLine(name, awaited));
 }
 
@@ -109,7 +109,7 @@ export async function returnRoutes(host: Host, name: string, old: Routes | undef
   if (old === undefined) return;
   const next = wantedRoutes(host, name);
   if (JSON.stringify(old) === JSON.stringify(next)) return;
-  holdBack(host, name, { ...next, version: wantedVersion(host, name) });
+  deferRoutes(host, name, { ...next, version: wantedVersion(host, name) });
   await followRoutes(host, lineOf(name, old));
   await serveInterim(host, name, old, next, true);
   // Another service may have taken one of them, and keep it. Either may then get its requests.
@@ -132,20 +132,20 @@ export function takenRoutes(host: Host, except: readonly string[]): string[] {
     .filter((name) => !except.includes(name))
     .map((name) => {
       const served = servedRoutes(host, name);
-      const kept = new Set(keysOf(awaitedRoutes(host, name) ?? served));
+      const retained = new Set(keysOf(awaitedRoutes(host, name) ?? served));
       const own = { ...served, routes: served.routes?.filter(({ isInterim }) => !isInterim) };
       return routingLine(
         name,
-        only(own, (key) => kept.has(key)),
+        only(own, (key) => retained.has(key)),
       );
     });
 }
 
-function only({ routes = [], ports, ...rest }: Routes, keeps: (key: string) => boolean): Routes {
+function only({ routes = [], ports, ...rest }: Routes, isRetained: (key: string) => boolean): Routes {
   return {
     ...rest,
-    routes: routes.filter((one) => keeps(routeKey(one))),
-    ports: ports?.filter((one) => keeps(portKey(one))),
+    routes: routes.filter((one) => isRetained(routeKey(one))),
+    ports: ports?.filter((one) => isRetained(portKey(one))),
   };
 }
 

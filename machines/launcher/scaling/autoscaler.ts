@@ -1,9 +1,9 @@
 import { isSettled, type Task } from "../../runtime/model/view";
-import type { Launcher, Part } from "../daemon/part";
+import type { Launcher, Controller } from "../daemon/controller";
 import type { Broadcast } from "../feed/broadcast";
 import { isUpdating, replicaCount, type Service } from "../model/declared";
 import { choiceOf } from "./choices";
-import type { Scales } from "./keeper";
+import type { ScaleController } from "./controller";
 import { type Load, loadOf, readCounters, type Reading } from "./load";
 import { nextNumber } from "./rule";
 
@@ -18,7 +18,7 @@ interface History {
 }
 
 /** Measures the services with `autoscaling` while this host leads, and proposes the numbers that rule.ts decides. */
-export class Autoscaler implements Part {
+export class Autoscaler implements Controller {
   private histories = new Map<string, History>();
   /** When each healthy task was first seen so, by framework. Times are by `Clock.elapsed`. */
   private healthySince = new Map<string, number>();
@@ -28,10 +28,10 @@ export class Autoscaler implements Part {
   constructor(
     private readonly launcher: Launcher,
     private readonly routers: Broadcast,
-    private readonly scales: Scales,
+    private readonly scales: ScaleController,
   ) {}
 
-  public step(): undefined {
+  public reconcile(): undefined {
     const { host } = this.launcher;
     const now = host.clock.elapsed();
     if (now < this.nextAt) return;
@@ -92,10 +92,10 @@ export class Autoscaler implements Part {
     while (numbers.has(healthy + 1)) healthy++;
     // After a failed update, the previous version may have fewer definitions.
     const maxReplicas = Math.min(declared, service.wanted.length);
-    const verdict =
+    const decision =
       policy && nextNumber({ policy, maxReplicas, replicas: replicaCount(service), healthy, samples });
-    if (verdict === undefined) return;
+    if (decision === undefined) return;
     const now = this.launcher.host.clock.now();
-    this.scales.propose(service.name, choiceOf(service, verdict.replicas, now, verdict.why));
+    this.scales.propose(service.name, choiceOf(service, decision.replicas, now, decision.why));
   }
 }

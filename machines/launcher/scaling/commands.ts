@@ -6,7 +6,7 @@ import { secondsOf } from "../../runtime/model/ids";
 import { isSettled } from "../../runtime/model/view";
 import { type Handler, Refusal } from "../api/handler";
 import { linkAsset } from "../commands/assets";
-import { changing, type Context, Failure, requireName } from "../commands/command";
+import { withTaskLock, type Context, Failure, requireName } from "../commands/command";
 import { markGrowth } from "../commands/services/proven-mark";
 import { isJob, stoppedFile, requireCurrent, requireUndamaged } from "../commands/services/service-files";
 import { offerDeferredRoutes } from "../commands/services/wanted";
@@ -17,7 +17,7 @@ import { readVolumeUse } from "../model/volume-use";
 import { recordChange } from "../releases/record";
 import { applyScale } from "./apply";
 import { choiceOf, deployedScale, withChoice } from "./choices";
-import { obstaclesOf, type Request } from "./obstacles";
+import { scaleBlockers, type Request } from "./blockers";
 
 function checked(numbers: ReplicaNumbers): [name: string, replicas: number][] {
   return Object.entries(numbers).map(([name, replicas]) => {
@@ -56,7 +56,7 @@ export const checkScale: Handler<"check-scale"> = {
       secondsOf(wanted[0]?.declaredAt ?? 0),
     ]);
     const time = Math.max(Math.floor(context.clock.now()), ...changes.map((at) => at + 1));
-    return { time, services, obstacles: obstaclesOf(requests, view) };
+    return { time, services, obstacles: scaleBlockers(requests, view) };
   },
 };
 
@@ -66,7 +66,7 @@ export const scaleServices: Handler<"scale"> = {
     if (!Number.isInteger(time)) throw new Refusal("bad-request", "a scale needs the time from check-scale");
     await serveScales(context);
     for (const [index, [name, replicas]] of changes.entries()) {
-      await changing(context, name, async () => {
+      await withTaskLock(context, name, async () => {
         const service = deployed(context, name);
         requireUndamaged(service);
         // It may have come from another master already.

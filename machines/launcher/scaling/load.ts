@@ -3,10 +3,10 @@ import { encode } from "../../runtime/feed/messages";
 import { parseJson } from "../../runtime/model/definition";
 import { type ExecutorUsage, hostOf } from "../../runtime/model/mesos-json";
 import type { Task } from "../../runtime/model/view";
-import type { Launcher } from "../daemon/part";
+import type { Launcher } from "../daemon/controller";
 import type { Broadcast } from "../feed/broadcast";
 import type { Service } from "../model/declared";
-import { amountOf } from "../model/room";
+import { amountOf } from "../model/capacity";
 import { routersAmong } from "../routes/router";
 import type { Sample } from "./rule";
 
@@ -39,7 +39,7 @@ export async function readCounters(
   const [busy, counted] = [new Set(namesWith("cpuPercent")), namesWith("requestsPerSec")];
   const reachable = view.agents.filter(({ isReachable }) => isReachable);
   const used = new Set(view.tasks.filter(({ service }) => busy.has(service)).map(({ agent }) => agent));
-  const answers = reachable
+  const responses = reachable
     .filter(({ id }) => used.has(id))
     .map(({ endpoint }) => host.mesos.read(endpoint, "/monitor/statistics"));
   const requests = new Map<string, ReadonlyMap<string, number> | undefined>();
@@ -54,11 +54,11 @@ export async function readCounters(
       requests.set(hostOf(endpoint), counts && new Map(counts));
     }
   }
-  return { at, requests, cpu: new Map((await Promise.all(answers)).flatMap(cpuCounters)) };
+  return { at, requests, cpu: new Map((await Promise.all(responses)).flatMap(cpuCounters)) };
 }
 
-function cpuCounters(answer: string | undefined): [string, Counter][] {
-  return (parseJson<ExecutorUsage[]>(answer) ?? []).map(({ framework_id: framework, statistics = {} }) => {
+function cpuCounters(response: string | undefined): [string, Counter][] {
+  return (parseJson<ExecutorUsage[]>(response) ?? []).map(({ framework_id: framework, statistics = {} }) => {
     const { cpus_user_time_secs: user, cpus_system_time_secs: system = 0, timestamp = NaN } = statistics;
     return [framework, { value: user === undefined ? undefined : user + system, at: timestamp }];
   });

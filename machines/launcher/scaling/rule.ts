@@ -31,34 +31,34 @@ export interface Situation {
   readonly samples: readonly Sample[];
 }
 
-export interface Verdict {
+export interface ScaleDecision {
   readonly replicas: number;
   readonly why: string;
 }
 
 /** Undefined if the number stays. */
-export function nextNumber(situation: Situation): Verdict | undefined {
+export function nextNumber(situation: Situation): ScaleDecision | undefined {
   return more(situation) ?? fewer(situation);
 }
 
 /** At most twice as many: a replica that may use idle CPUs can be at many times its target. */
-function more({ policy, maxReplicas, replicas, samples }: Situation): Verdict | undefined {
+function more({ policy, maxReplicas, replicas, samples }: Situation): ScaleDecision | undefined {
   const [least] = needsIn(lastOf(samples, policy.upSec), policy);
   if (least === undefined || least.replicas <= HIGH * replicas || replicas >= maxReplicas) return undefined;
   return {
     replicas: Math.min(Math.ceil(least.replicas), 2 * replicas, maxReplicas),
-    why: inWords(least, replicas, "at least", policy.upSec),
+    why: loadText(least, replicas, "at least", policy.upSec),
   };
 }
 
 /** The last replicas go, so those that stay must be healthy. */
-function fewer({ policy, replicas, healthy, samples }: Situation): Verdict | undefined {
+function fewer({ policy, replicas, healthy, samples }: Situation): ScaleDecision | undefined {
   const last = lastOf(samples, policy.downSec);
   const most = needsIn(last, policy).pop();
   if (most === undefined || !last.every(({ isComplete }) => isComplete)) return undefined;
   const enough = Math.max(Math.ceil(most.replicas / LOW), policy.minReplicas);
   if (enough >= replicas || enough > healthy) return undefined;
-  return { replicas: enough, why: inWords(most, replicas, "at most", policy.downSec) };
+  return { replicas: enough, why: loadText(most, replicas, "at most", policy.downSec) };
 }
 
 /** The fewest of the latest samples that cover a period, or none if all of them do not. */
@@ -87,7 +87,7 @@ function needsIn(samples: readonly Sample[], policy: LoadPolicy): Need[] {
   return inOrder(samples.flatMap(greater));
 }
 
-function inWords(need: Need, replicas: number, bound: string, seconds: number): string {
+function loadText(need: Need, replicas: number, bound: string, seconds: number): string {
   const average = Number(((need.replicas * need.target) / replicas).toFixed(1));
   return `for ${seconds} s, the average replica had ${bound} ${average} ${need.unit}, and the target is ${need.target}`;
 }

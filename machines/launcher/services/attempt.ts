@@ -2,9 +2,9 @@ import type { DataGuard } from "../../../lib/contracts/fill-request";
 import type { TaskInfo } from "../../runtime/model/definition";
 import { fillId } from "../../runtime/model/ids";
 import type { Leader } from "../../runtime/model/view";
-import type { Launcher, LaunchRequest, LaunchResult, RunResult } from "../daemon/part";
+import type { Launcher, LaunchRequest, LaunchResult, RunResult } from "../daemon/controller";
 import { type Installed, needsOf, readDefinition } from "../model/declared";
-import { hasRoom } from "../model/room";
+import { hasCapacity } from "../model/capacity";
 import { readVolumeUse, type VolumeUse } from "../model/volume-use";
 import { pinned } from "../pins/pins";
 import { dataGuardOf } from "../updates/data-guard";
@@ -13,7 +13,7 @@ import { withRetries } from "./check-retries";
 import { withStoredSecrets } from "./preparation";
 import type { Recorder } from "./recorder";
 import { fillDefinition, forAgent, volumeRefusal, withMounts, withOwnImageVolumes } from "./volume-mounts";
-import { notEnded, type Obstacle, volumesObstacle } from "./volumes";
+import { notEnded, type VolumesBlocker, volumesBlocker } from "./volumes";
 
 export type Outcome =
   | { readonly kind: "submitted"; readonly framework: string }
@@ -81,7 +81,7 @@ export class Attempt {
   ): Promise<Outcome | undefined> {
     const { launcher, task, recorder } = this;
     const { host } = launcher;
-    const before = await this.volumesObstacle(use, 1);
+    const before = await this.volumesBlocker(use, 1);
     if (before !== undefined) return { kind: "blocked", why: before.why };
     const fill = JSON.stringify(fillDefinition(task, definition, guard));
     const request = { ...this.request(fill), task: { ...task, id: fillId(task), isFill: true } };
@@ -101,22 +101,22 @@ export class Attempt {
       if (tasks.every(({ framework }) => framework !== result.update.framework)) break;
       await host.clock.sleep(SOON.seconds);
     }
-    let after = await this.volumesObstacle(use, SOON.tries);
+    let after = await this.volumesBlocker(use, SOON.tries);
     // Another attempt would fill the volumes again, and then find the same blocker.
-    for (let polls = 0; polls < CLEANUP.tries && after?.heldBy === fillId(task); polls++) {
+    for (let polls = 0; polls < CLEANUP.tries && after?.usedBy === fillId(task); polls++) {
       await host.clock.sleep(CLEANUP.seconds);
       if (!this.isStillWanted()) return this.handleFailedLaunch({ kind: "cancelled" });
-      after = await this.volumesObstacle(use, 1);
+      after = await this.volumesBlocker(use, 1);
     }
     return after === undefined ? undefined : { kind: "blocked", why: after.why };
   }
 
-  private async volumesObstacle(use: VolumeUse, tries: number): Promise<Obstacle | undefined> {
+  private async volumesBlocker(use: VolumeUse, tries: number): Promise<VolumesBlocker | undefined> {
     const { launcher, task } = this;
-    const obstacle = await volumesObstacle(launcher.host, launcher.view, task, use);
-    if (obstacle === undefined || tries === 1) return obstacle;
+    const blocker = await volumesBlocker(launcher.host, launcher.view, task, use);
+    if (blocker === undefined || tries === 1) return blocker;
     await launcher.host.clock.sleep(SOON.seconds);
-    return this.volumesObstacle(use, tries - 1);
+    return this.volumesBlocker(use, tries - 1);
   }
 
   private handleMissingSecret(problem: string): Outcome {
@@ -187,5 +187,5 @@ export class Attempt {
 /** Whether an agent has capacity for a task. If none has, `mesos-execute` would block all other starts until it times out. */
 export function fits({ host, view }: Launcher, task: Installed): boolean {
   const resources = needsOf(host, task);
-  return view.agents.some((agent) => hasRoom(agent, resources));
+  return view.agents.some((agent) => hasCapacity(agent, resources));
 }

@@ -1,11 +1,11 @@
 /** Updates the record of a task with each try, and computes the delay of the next one. */
 import { WRONG_PLATFORM } from "../../protocol/script-lines";
 import type { Periods } from "../../runtime/model/periods";
-import type { Update } from "../daemon/part";
+import type { Update } from "../daemon/controller";
 import { exceededLimit, parseLimitation } from "../model/memory";
 import { isOwnEnd, type TaskRecord } from "../model/record";
 
-const KEPT_LINES = 40;
+const RETAINED_LINES = 40;
 
 /** `mesos-execute` reports a wrong argument first, before a page of usage, so the first lines of its output always stay. */
 const FIRST_LINES = 3;
@@ -25,7 +25,7 @@ export function withNextTry(record: TaskRecord): TaskRecord {
 
 export function withLines(record: TaskRecord, ...lines: string[]): TaskRecord {
   const output = [...record.output, ...lines];
-  output.splice(FIRST_LINES, Math.max(output.length - KEPT_LINES, 0));
+  output.splice(FIRST_LINES, Math.max(output.length - RETAINED_LINES, 0));
   return { ...record, output };
 }
 
@@ -38,7 +38,7 @@ export function withState(
 ): TaskRecord {
   const lines = [`${Math.floor(now)} ${state}`, ...details.map((line) => `    ${line}`)];
   const ownEnds = isOwnEnd(state) ? (record.ownEnds ?? 0) + 1 : record.ownEnds;
-  return { ...record, state, ownEnds, history: [...record.history, ...lines].slice(-KEPT_LINES) };
+  return { ...record, state, ownEnds, history: [...record.history, ...lines].slice(-RETAINED_LINES) };
 }
 
 /** The fields of an update, in the words of `mesos-execute`, except that a memory limit is the one that the user has declared. */

@@ -52,7 +52,7 @@ export function withRetries({ files, paths }: Store, definition: TaskInfo): Task
   // Each response of the leader has this text for each task, so comments and indentation are left out.
   const script = files.read(`${paths.root}/lib/count-failures`)?.replace(/^\s*(#.*\n)?/gm, "");
   if (!script) return definition;
-  const words = [
+  const args = [
     ...[...SHELL, script, "count-failures", TASK_STATE, `${eagerSec}`, `${retries}`, `${limit}`],
     ...(checksPort(check) ? [...CHECK_PORT, ...command.arguments.slice(2)] : command.arguments),
   ];
@@ -60,7 +60,7 @@ export function withRetries({ files, paths }: Store, definition: TaskInfo): Task
     ...check,
     ...(eagerSec > 0 && { delay_seconds: 0 }),
     timeout_seconds: eagerSec + limit + MARGIN_SEC,
-    command: { ...command, value: "/usr/bin/env", arguments: words },
+    command: { ...command, value: "/usr/bin/env", arguments: args },
   };
   return { ...definition, health_check: counted };
 }

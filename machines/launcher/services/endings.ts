@@ -1,5 +1,5 @@
 import type { Task } from "../../runtime/model/view";
-import type { Launcher } from "../daemon/part";
+import type { Launcher } from "../daemon/controller";
 import type { Departures } from "../feed/departures";
 import { leads as isLeader } from "../model/declared";
 import { longerWait, returnToRoutes, secondsUntilLeft } from "../routes/leaving";
@@ -24,7 +24,7 @@ export class Endings {
   }
 
   /** The tasks as the rules must see them: one that is about to end does not serve. */
-  public judge(tasks: readonly Task[]): readonly Task[] {
+  public withDoomed(tasks: readonly Task[]): readonly Task[] {
     if (this.doomed.size === 0) return tasks;
     return tasks.map((task) => (this.doomed.has(task.framework) ? { ...task, isHealthy: false } : task));
   }
@@ -35,7 +35,7 @@ export class Endings {
    * @param tasks all of this host's services
    * @returns the seconds until the next task can be ended
    */
-  public step(tasks: readonly Task[], decided: readonly Ending[]): number {
+  public reconcile(tasks: readonly Task[], decided: readonly Ending[]): number {
     const { host, view, leads } = this.launcher;
     if (!leads) {
       // Another host decides now, or it is briefly unknown which one does.

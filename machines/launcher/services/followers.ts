@@ -7,7 +7,7 @@ import type { Restarts } from "../model/record";
 export interface RestartFacts {
   readonly tasks: readonly Task[];
   /** Whether replicas wait for capacity. They would take that of the restarted tasks, which might then fit nowhere. */
-  readonly lacksRoom: boolean;
+  readonly lacksCapacity: boolean;
   readonly now: number;
   readonly periods: Periods;
 }
@@ -16,7 +16,7 @@ export interface RestartFacts {
 export function nextRestarts(
   { replica, hash, restarts: services }: Installed,
   restarts: Restarts,
-  { tasks, lacksRoom, now, periods }: RestartFacts,
+  { tasks, lacksCapacity, now, periods }: RestartFacts,
 ): Restarts | undefined {
   // During a move, it is the successor that must be prepared.
   const own = tasks.find(
@@ -35,6 +35,6 @@ export function nextRestarts(
       ? task.isHealthy && services.includes(task.service)
       : restarts.followers.includes(task.framework);
   const followers = tasks.filter(isFollower).map((task) => task.framework);
-  const waits = stage !== "ending" && lacksRoom && now - (own?.startedAt ?? 0) < periods.RESTART_SEC;
+  const waits = stage !== "ending" && lacksCapacity && now - (own?.startedAt ?? 0) < periods.RESTART_SEC;
   return followers.length === 0 ? undefined : { stage: waits ? "waiting" : "ending", followers };
 }

@@ -1,6 +1,6 @@
 import type { TaskId } from "../../runtime/model/ids";
 import { isLive } from "../../runtime/model/mesos-json";
-import type { Launcher, Update } from "../daemon/part";
+import type { Launcher, Update } from "../daemon/controller";
 import { type Decision, decisionText } from "../model/decision";
 import { readRecord, recordFile, type TaskRecord } from "../model/record";
 import { backOff, detailsOf, type Failed, pauseLine, refusalIn, withLines, withState } from "./backoff";

@@ -7,12 +7,12 @@ import {
   hasCompleted,
   type Installed,
   inUse,
-  keepsSurplus,
+  retainsSurplus,
   type Service,
   type Wanted,
 } from "../model/declared";
 import { isLaterThan, laterTask } from "../model/missed-update";
-import { areAllDone, awaitedReplicas, stagesOf } from "./turn";
+import { areAllDone, awaitedReplicas, stagesOf } from "./rolling-update";
 
 export interface ReconcileContext {
   /** Undefined if no leading master answers. */
@@ -121,7 +121,7 @@ function planReplicas(service: Service, tasks: readonly Task[], at: ReconcileCon
       plan,
     );
   // They serve until the update has succeeded, unless they may be in its way.
-  const lingers = keepsSurplus(service) && !at.blocked?.has(service.name);
+  const lingers = retainsSurplus(service) && !at.blocked?.has(service.name);
   if (at.leads && !lingers)
     for (const task of surplusOf(service, tasks)) plan.endings.push({ task, why: "it is no longer wanted" });
   return plan;

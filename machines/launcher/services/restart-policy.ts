@@ -3,7 +3,7 @@
  *
  * @see https://docs.docker.com/reference/cli/docker/container/run/#restart
  */
-import type { Update } from "../daemon/part";
+import type { Update } from "../daemon/controller";
 import type { TaskRecord } from "../model/record";
 
 /** The first pause, which doubles with each exit, the longest one, and the time to run after which they begin again. In seconds. */
@@ -22,7 +22,7 @@ export interface Exit extends Pick<Update, "state" | "reason" | "message"> {
   /** The greatest number of restarts after failures. */
   readonly limit: number;
   /** Whether it may be a one-off task. A failure is final then, unless something else has killed it. */
-  readonly mayBeStep?: boolean;
+  readonly mayBeOneOff?: boolean;
   /** Whether it is the new version in an update. That keeps the longer pauses, in which a deploy decides on its rollback. */
   readonly isOnTrial: boolean;
 }
@@ -34,10 +34,10 @@ export function afterExit(record: TaskRecord, exit: Exit, now: number): Partial<
   if (!isOwn || state === "TASK_KILLED") return {};
   const hasFailed = state === "TASK_FAILED" && !STOPPED.test(message);
   const crashes = (record.crashes ?? 0) + Number(hasFailed);
-  const isFailedStep = exit.mayBeStep === true && hasFailed && !KILLED.test(message);
-  if (isFailedStep || crashes > limit) {
+  const isFailedOneOff = exit.mayBeOneOff === true && hasFailed && !KILLED.test(message);
+  if (isFailedOneOff || crashes > limit) {
     const cause = OWN_EXIT.test(message) ? message : "Memory limit exceeded";
-    const refusal = isFailedStep
+    const refusal = isFailedOneOff
       ? `${cause}, and it has no restart policy; to try again, use the command restart, or give it 'restart: on-failure'`
       : `${cause}, and its restart policy allows no more tries; to try again, use the command restart`;
     return { crashes, refusal, isGivenUp: true };

@@ -1,5 +1,5 @@
 import { serviceLock } from "../../runtime/model/paths";
-import type { Launcher } from "../daemon/part";
+import type { Launcher } from "../daemon/controller";
 import { completionFile } from "../model/completion";
 import { readService, type Service } from "../model/declared";
 import type { Plan } from "./restart-and-update-rules";

@@ -1,5 +1,5 @@
 import { nextLookSec } from "../../runtime/model/periods";
-import type { Launcher } from "../daemon/part";
+import type { Launcher } from "../daemon/controller";
 import { type Decision, isStandby } from "../model/decision";
 import type { Installed } from "../model/declared";
 import { withoutFailures } from "../model/record";
@@ -7,7 +7,7 @@ import { Attempt, fits, type Outcome } from "./attempt";
 import { restOf } from "./backoff";
 import { Recorder } from "./recorder";
 
-const NO_ROOM = "no sufficient offer: no agent has capacity for it";
+const NO_CAPACITY = "no sufficient offer: no agent has capacity for it";
 
 /** The most seconds until an agent is asked again whether the volumes are free. */
 const VOLUMES_SEC = 1;
@@ -18,13 +18,13 @@ export class Slot {
   /** Whether the rules want its task started, whatever the last try has shown. */
   public mayStart = false;
   /** Why its volumes were not free at the last try. */
-  public obstacle?: string;
+  public blocker?: string;
   /** When it first let another replica go first. */
   private yieldedAt?: number;
   /** Since when its volumes have not been free. */
   private blockedAt = 0;
   private pausedUntil = 0;
-  private lacksRoom = false;
+  private lacksCapacity = false;
 
   constructor(
     private readonly launcher: Launcher,
@@ -51,7 +51,7 @@ export class Slot {
 
   /** Whether only a lack of capacity, or another user of its volumes, keeps it from starting. */
   public get isBlocked(): boolean {
-    return this.mayStart && (this.obstacle !== undefined || this.lacksRoom);
+    return this.mayStart && (this.blocker !== undefined || this.lacksCapacity);
   }
 
   /**
@@ -64,27 +64,27 @@ export class Slot {
     const { clock, periods } = this.launcher.host;
     const now = clock.elapsed();
     if (decision === "go" || decision === "completed" || isStandby(decision))
-      [this.obstacle, this.yieldedAt, this.lacksRoom] = [undefined, undefined, false];
+      [this.blocker, this.yieldedAt, this.lacksCapacity] = [undefined, undefined, false];
     const yields =
       decision === "start" && first !== undefined && now - (this.yieldedAt ??= now) < periods.ROOM_SEC;
     this.mayStart = decision === "start" && !yields;
     if (yields) this.recorder.decide({ wait: `${first} must start first` });
-    else this.recorder.decide(this.mayStart && this.obstacle ? { wait: this.obstacle } : decision);
+    else this.recorder.decide(this.mayStart && this.blocker ? { wait: this.blocker } : decision);
     return this.mayStart ? Math.max(this.rest, this.pausedUntil - now, 0) : Infinity;
   }
 
   /** Whether a try makes sense. A try with volumes finds out why it cannot run on their agent. */
-  public hasRoom(): boolean {
+  public hasCapacity(): boolean {
     const { launcher, definition, recorder } = this;
     const isAtHome = launcher.view.agents.some(
       ({ isActive, resources }) => isActive && definition.resources.every(({ name }) => name in resources),
     );
-    const hadRoom = !this.lacksRoom;
-    this.lacksRoom = !fits(launcher, definition) && (!definition.hasVolumes || isAtHome);
-    if (!this.lacksRoom) return true;
-    this.obstacle = undefined;
-    if (hadRoom) {
-      recorder.say(NO_ROOM);
+    const hadCapacity = !this.lacksCapacity;
+    this.lacksCapacity = !fits(launcher, definition) && (!definition.hasVolumes || isAtHome);
+    if (!this.lacksCapacity) return true;
+    this.blocker = undefined;
+    if (hadCapacity) {
+      recorder.say(NO_CAPACITY);
       launcher.hinder(definition, "no agent has capacity for it");
     }
     return false;
@@ -96,12 +96,12 @@ export class Slot {
     if (leader === undefined) return { kind: "over", pauseSec: 0 };
     const isStillWanted = (): boolean => this.mayStart && this.rest === 0 && isInstalled();
     const outcome = await new Attempt(launcher, definition, recorder, leader, isStillWanted).run();
-    const obstacle = outcome.kind === "blocked" ? outcome.why : undefined;
-    if (obstacle !== undefined && obstacle !== this.obstacle) launcher.hinder(definition, obstacle);
+    const blocker = outcome.kind === "blocked" ? outcome.why : undefined;
+    if (blocker !== undefined && blocker !== this.blocker) launcher.hinder(definition, blocker);
     const now = launcher.host.clock.elapsed();
-    if (this.obstacle === undefined) this.blockedAt = now;
-    this.obstacle = obstacle;
-    const lookSec = obstacle === undefined ? 0 : nextLookSec(now - this.blockedAt, VOLUMES_SEC);
+    if (this.blocker === undefined) this.blockedAt = now;
+    this.blocker = blocker;
+    const lookSec = blocker === undefined ? 0 : nextLookSec(now - this.blockedAt, VOLUMES_SEC);
     const pauseSec = outcome.kind === "over" ? outcome.pauseSec : lookSec;
     this.pause(pauseSec);
     if (pauseSec > 0) this.yieldedAt = undefined;

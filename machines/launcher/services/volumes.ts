@@ -7,24 +7,24 @@
 import { parseTaskId, type TaskId } from "../../runtime/model/ids";
 import type { AgentState } from "../../runtime/model/mesos-json";
 import { parseOneOffId } from "../../runtime/model/one-off";
-import { heldVolumes, type View } from "../../runtime/model/view";
+import { usedVolumes, type View } from "../../runtime/model/view";
 import type { Host } from "../../runtime/system/ports";
 import { isRival, type VolumeUse } from "../model/volume-use";
 
 /** The reason why a task cannot have its volumes. */
-export interface Obstacle {
+export interface VolumesBlocker {
   readonly why: string;
   /** Id of the task that still uses them, if that is the reason. */
-  readonly heldBy?: string;
+  readonly usedBy?: string;
 }
 
 /** Why a task cannot have its volumes now, or undefined if they are free. */
-export async function volumesObstacle(
+export async function volumesBlocker(
   { mesos }: Pick<Host, "mesos">,
   view: View,
   task: TaskId,
   use: VolumeUse,
-): Promise<Obstacle | undefined> {
+): Promise<VolumesBlocker | undefined> {
   const needed = [...use.keys()];
   const agent = view.agents.find((one) => one.isActive && needed.every((name) => name in one.resources));
   if (agent === undefined) return { why: `no active agent offers its volumes: ${needed.join(",")}` };
@@ -37,7 +37,7 @@ export async function volumesObstacle(
       phase === "TASK_STAGING" && volumes && isRival(use, service, volumes),
   );
   const user = volumesUser(state, task, use) ?? staging?.id;
-  return user === undefined ? undefined : { why: notEnded(user), heldBy: user };
+  return user === undefined ? undefined : { why: notEnded(user), usedBy: user };
 }
 
 /** The message for volumes that another task still uses. */
@@ -51,11 +51,11 @@ function volumesUser(state: AgentState, { service, replica }: TaskId, use: Volum
   const executors = (state.frameworks ?? []).flatMap((framework) => framework.executors ?? []);
   return executors.find(({ id, tasks, queued_tasks: queued, completed_tasks: completed }) => {
     const other = parseTaskId(id);
-    const held = [tasks, queued, completed].flat().flatMap((one) => heldVolumes(one?.resources));
+    const used = [tasks, queued, completed].flat().flatMap((one) => usedVolumes(one?.resources));
     const oneOff = parseOneOffId(id);
     // Beside its service, it only reads, unless the user has asked for a second writer.
     if (oneOff !== undefined)
-      return (oneOff.isAlone || oneOff.service !== service) && isRival(use, oneOff.service, held);
-    return isRival(use, other?.service, other?.replica === replica ? [...use.keys()] : held);
+      return (oneOff.isAlone || oneOff.service !== service) && isRival(use, oneOff.service, used);
+    return isRival(use, other?.service, other?.replica === replica ? [...use.keys()] : used);
   })?.id;
 }

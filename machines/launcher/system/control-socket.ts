@@ -13,14 +13,14 @@ type Call =
   | { readonly kind: "end"; readonly frameworks: readonly string[]; readonly why: string };
 
 /** Enough to ask five masters that do not answer. */
-const ANSWER_MS = 30_000;
+const RESPONSE_MS = 30_000;
 
 const START_POLL_SEC = 0.02;
 
 const socketOf = ({ paths }: Host): string => `${paths.run}/launcher.socket`;
 
 export function serveCommands(host: Host, launcher: LauncherClient): void {
-  const answer = async (call: Call): Promise<View | boolean> => {
+  const respond = async (call: Call): Promise<View | boolean> => {
     if (call.kind === "view") return launcher.view(call.maxAgeSec, call.service);
     if (call.kind === "end") await launcher.announceEnd(call.frameworks, call.why);
     else await launcher.reload(call.name, call.forget);
@@ -33,7 +33,7 @@ export function serveCommands(host: Host, launcher: LauncherClient): void {
       text += more;
       if (!text.endsWith("\n")) return;
       const call = parseJson<Call>(text);
-      socket.end(call === undefined ? "" : JSON.stringify(await answer(call)));
+      socket.end(call === undefined ? "" : JSON.stringify(await respond(call)));
     });
   });
   host.files.remove(socketOf(host));
@@ -53,7 +53,7 @@ export function socketClient(host: Host): LauncherClient {
 }
 
 /** Whether the process runs and has read its files within that time. */
-export async function answersWithin(host: Host, seconds: number): Promise<boolean> {
+export async function respondsWithin(host: Host, seconds: number): Promise<boolean> {
   const deadline = host.clock.elapsed() + seconds;
   while (!(await send<boolean>(host, { kind: "reload" }))) {
     if (host.clock.elapsed() >= deadline) return false;
@@ -66,8 +66,8 @@ export async function answersWithin(host: Host, seconds: number): Promise<boolea
 export function withoutLauncher(host: Host): LauncherClient {
   return {
     async view(_, service) {
-      const askedAt = host.clock.now();
-      return onlyService(viewOf(await host.mesos.state(), askedAt), service);
+      const requestedAt = host.clock.now();
+      return onlyService(viewOf(await host.mesos.state(), requestedAt), service);
     },
     async reload(_, forget = []) {
       for (const task of forget.filter((one) => host.files.exists(recordFile(host, one))))
@@ -81,7 +81,7 @@ function send<T>(host: Host, call: Call): Promise<T | undefined> {
   return new Promise((done) => {
     let text = "";
     const socket = connect(socketOf(host)).setEncoding("utf8");
-    socket.setTimeout(ANSWER_MS, () => socket.destroy());
+    socket.setTimeout(RESPONSE_MS, () => socket.destroy());
     socket.on("data", (more: string) => (text += more)).on("error", () => undefined);
     socket.on("close", () => done(parseJson<T>(text)));
     socket.write(`${JSON.stringify(call)}\n`);

@@ -24,7 +24,7 @@ export function reserveOf({ root }: Paths): Reserve {
 export async function nodeHost(
   paths: Paths,
   log: Host["log"],
-  ignore?: (word: string) => void,
+  ignore?: (token: string) => void,
 ): Promise<Host> {
   const files = withReserve(durableFiles(nodeDisk, paths), reserveOf(paths));
   const machine = { files, paths, address: await ownAddress(paths) };

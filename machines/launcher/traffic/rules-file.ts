@@ -2,10 +2,10 @@
 import { attempt } from "../../../lib/contracts/attempt";
 import type { HandOver } from "../../protocol/hand-over-format";
 import { sha256 } from "../../../lib/contracts/hash";
-import { holds, mergedRules, RULES_PREFIX, type TrafficRule } from "../../../lib/contracts/traffic-rules";
+import { isInForce, mergedRules, RULES_PREFIX, type TrafficRule } from "../../../lib/contracts/traffic-rules";
 import { parseJson } from "../../runtime/model/definition";
 import type { Host, Store } from "../../runtime/system/ports";
-import { holding } from "../commands/command";
+import { withNamedLock } from "../commands/command";
 import { handOverFile, readHandOver } from "../hand-over/files";
 import { followed } from "./following";
 
@@ -22,7 +22,7 @@ export function readRules(host: Host, more: readonly TrafficRule[] = []): Traffi
 }
 
 const closesRoutes = ({ clock }: Host, rule: TrafficRule): boolean =>
-  rule.kind === "maintenance" && holds(rule, clock.now());
+  rule.kind === "maintenance" && isInForce(rule, clock.now());
 
 /**
  * Call it before the routes of a service change, so that maintenance covers the old ones and the new ones.
@@ -45,7 +45,7 @@ export async function addRules(host: Host, more: readonly TrafficRule[], line?: 
   // One that cannot be read is still being written.
   const handed = handedNames(host).filter((name) => readHandOver(host, name) !== undefined);
   const isNew = merged() !== (files.read(rulesFile(host)) ?? "[]");
-  if (isNew) await holding(host, "traffic-rules", async () => files.write(rulesFile(host), merged()));
+  if (isNew) await withNamedLock(host, "traffic-rules", async () => files.write(rulesFile(host), merged()));
   // The launcher's process may lack the right. To merge them again does no harm.
   for (const name of handed) attempt(() => files.remove(handOverFile(host, name)));
   return isNew;

@@ -3,7 +3,7 @@ import { PARTIAL_DEPLOY } from "../../../lib/contracts/deploy-id";
 import type { ApplicationDeploy } from "../../../lib/contracts/deploy-options";
 import type { Fate } from "../../protocol/requests/deploys";
 import type { Host } from "../../runtime/system/ports";
-import { changing, type Context, Failure, holding } from "../commands/command";
+import { withTaskLock, type Context, Failure, withNamedLock } from "../commands/command";
 import { outgoingServices } from "../commands/services/outgoing";
 import { isJob, unstartedFile } from "../commands/services/service-files";
 import { hasCompleted, readService, type Service } from "../model/declared";
@@ -16,7 +16,7 @@ import {
   writeApplication,
   writeUpdate,
 } from "./records";
-import { rollbackObstacle } from "./rollback";
+import { rollbackBlocker } from "./rollback";
 import {
   continueUpdate,
   currentUpdate,
@@ -30,8 +30,8 @@ import { SLOW_SEC, slowStarter } from "./slow-start";
 
 type Deploy = Pick<ApplicationUpdate, "deploy" | "versions">;
 
-const changingApplication = <T>(host: Host, name: string, change: () => Promise<T>): Promise<T> =>
-  holding(host, `${name}.application`, change);
+const withApplicationLock = <T>(host: Host, name: string, change: () => Promise<T>): Promise<T> =>
+  withNamedLock(host, `${name}.application`, change);
 
 /**
  * Begins a deploy unless it has begun, and repeats the updates that an earlier one has undone.
@@ -44,7 +44,7 @@ export function beginDeploy(
   { name: application, deploy, versions }: ApplicationDeploy,
   next: string | undefined,
 ): Promise<void> {
-  return changingApplication(context, application, async () => {
+  return withApplicationLock(context, application, async () => {
     const names = Object.keys(versions);
     let whole = readApplication(context, application);
     if (whole?.deploy !== deploy) {
@@ -53,7 +53,7 @@ export function beginDeploy(
       );
       const unfinished = whole && continues({ deploy, versions }, whole) ? whole.deploy : undefined;
       for (const [name, version] of Object.entries(versions))
-        await changing(context, name, async () => {
+        await withTaskLock(context, name, async () => {
           if (unfinished !== undefined) continueUpdate(context, name, unfinished, deploy);
           if (name !== next) await repeatUpdate(context, name, version, deploy);
         });
@@ -75,11 +75,11 @@ export function beginDeploy(
 
 /** Leaves the wait for a service's health to later provisioners. Terraform counts it as deployed, so masters must undo and repeat it. */
 export function deferWait(host: Host, application: string, name: string, limitSec: number): Promise<void> {
-  return changingApplication(host, application, async () => {
+  return withApplicationLock(host, application, async () => {
     const whole = readApplication(host, application);
     if (whole === undefined) return;
     writeApplication(host, application, { ...whole, deferred: { ...whole.deferred, [name]: limitSec } });
-    await changing(host, name, async () => {
+    await withTaskLock(host, name, async () => {
       const update = currentUpdate(host, readService(host, name));
       if (update !== undefined) writeUpdate(host, name, { ...update, isRepeated: true });
     });
@@ -113,13 +113,13 @@ export function requireNotUndone(host: Host, name: string): void {
  * @throws Failure if the masters have undone an update while no provisioner was waiting for it
  */
 export function endDeploy(host: Host, application: string): Promise<void> {
-  return changingApplication(host, application, async () => {
+  return withApplicationLock(host, application, async () => {
     const whole = readApplication(host, application);
     if (whole === undefined) return;
     const names = Object.keys(whole.versions);
     for (const name of names) requireNotUndone(host, name);
     for (const name of names)
-      await changing(host, name, async () => host.files.remove(updateFile(host, name)));
+      await withTaskLock(host, name, async () => host.files.remove(updateFile(host, name)));
     writeApplication(host, application, { ...whole, jobs: [], added: [], removed: [], deferred: undefined });
   });
 }
@@ -128,37 +128,37 @@ export function endDeploy(host: Host, application: string): Promise<void> {
  * Rolls back the other services that a deploy has updated, where that is safe. It leaves the failed one to the caller. A wait may
  * outlive its interrupted deploy, so nothing happens once another deploy has begun.
  *
- * @param verdict why the failed one keeps its new version, if another master has found that
+ * @param knownBlocker why the failed one keeps its new version, if another master has found that
  */
 export function undoDeploy(
   context: Context,
   application: string,
   failed: string,
   deploy: string | undefined,
-  verdict?: string,
+  knownBlocker?: string,
 ): Promise<Fate[]> {
-  return changingApplication(context, application, async () => {
+  return withApplicationLock(context, application, async () => {
     const whole = readApplication(context, application);
     if (whole === undefined || whole.deploy !== deploy) return [];
-    const own = await changing(context, failed, () => giveUp(context, failed, whole, verdict));
+    const own = await withTaskLock(context, failed, () => giveUp(context, failed, whole, knownBlocker));
     if (whole.failed !== undefined && whole.failed !== failed) return own;
     const common =
       own.length > 0
         ? `${failed} cannot roll back`
-        : (commonObstacle(context, whole, failed) ?? (await startObstacle(context, whole, failed)));
+        : (commonBlocker(context, whole, failed) ?? (await startBlocker(context, whole, failed)));
     if (common === undefined) writeApplication(context, application, { ...whole, failed });
     // An update that the masters have repeated has no other provisioner that would undo it.
     const isLeft = own.length > 0 || !readUpdate(context, failed)?.isRepeated;
     const others = Object.keys(whole.versions).filter((name) => name !== failed || !isLeft);
     const returns = others.map((name) =>
-      changing(context, name, async (): Promise<Fate[]> => {
+      withTaskLock(context, name, async (): Promise<Fate[]> => {
         const service = readService(context, name);
         const update = currentUpdate(context, service);
         if (update?.deploy !== whole.deploy || !update.hasServed) return [];
-        let obstacle = name === failed ? undefined : (common ?? ownObstacle(context, service, update));
-        if (obstacle === undefined && !(await undoUpdate(context, service, update, `${failed} has failed`)))
-          obstacle = "its files are damaged on a master";
-        return [{ name, limitSec: update.limitSec, obstacle }];
+        let blocker = name === failed ? undefined : (common ?? ownBlocker(context, service, update));
+        if (blocker === undefined && !(await undoUpdate(context, service, update, `${failed} has failed`)))
+          blocker = "its files are damaged on a master";
+        return [{ name, limitSec: update.limitSec, obstacle: blocker }];
       }),
     );
     return [...own, ...(await Promise.all(returns)).flat()];
@@ -170,18 +170,18 @@ async function giveUp(
   context: Context,
   name: string,
   { deploy }: ApplicationUpdate,
-  verdict: string | undefined,
+  knownBlocker: string | undefined,
 ): Promise<Fate[]> {
   const [service, update] = [readService(context, name), readUpdate(context, name)];
   if (update?.deploy !== deploy) return [];
   if (update.undone !== undefined && !update.isRepeated)
     writeUpdate(context, name, { ...update, undone: undefined });
   if (currentUpdate(context, service) === undefined) return [];
-  const obstacle = verdict ?? (await rollbackObstacle(context, service));
-  return obstacle === undefined ? [] : [{ name, limitSec: update.limitSec, obstacle }];
+  const blocker = knownBlocker ?? (await rollbackBlocker(context, service));
+  return blocker === undefined ? [] : [{ name, limitSec: update.limitSec, obstacle: blocker }];
 }
 
-function commonObstacle(host: Host, whole: ApplicationUpdate, failed: string): string | undefined {
+function commonBlocker(host: Host, whole: ApplicationUpdate, failed: string): string | undefined {
   const { jobs, added = [], removed, versions, deploy } = whole;
   const completed = Object.keys(versions).filter(
     (name) =>
@@ -195,7 +195,7 @@ function commonObstacle(host: Host, whole: ApplicationUpdate, failed: string): s
 }
 
 /** The service that has failed may only have lacked the tables that another one is still creating. */
-async function startObstacle(
+async function startBlocker(
   context: Context,
   whole: ApplicationUpdate,
   failed: string,
@@ -209,7 +209,7 @@ async function startObstacle(
 }
 
 /** A service with a writable volume stays even if it is not healthy yet, because it may be converting its data. */
-function ownObstacle(host: Host, service: Service, { before }: ServiceUpdate): string | undefined {
+function ownBlocker(host: Host, service: Service, { before }: ServiceUpdate): string | undefined {
   const [definition] = wantedDefinitions(host, service);
   const doubt = service.hasPrevious ? "; it still rolls back if it fails itself" : "";
   if (writesToVolume(definition)) return `that version may have written to its volume${doubt}`;

@@ -2,13 +2,13 @@ import type { UpdateWait } from "../../protocol/requests/deploys";
 import { stoppedText } from "../../protocol/requests/operations";
 import type { ReplicaReport } from "../../protocol/requests/waits";
 import type { View } from "../../runtime/model/view";
-import { changing, type Context, Failure } from "../commands/command";
+import { withTaskLock, type Context, Failure } from "../commands/command";
 import { endOutgoing, outgoingServices } from "../commands/services/outgoing";
 import { stoppedFile, previousFile, wantedFile } from "../commands/services/service-files";
 import { readService, type Service, type Wanted } from "../model/declared";
 import { awaitedRoutes, takeRoutes } from "../routes/versions";
 import { readRecord } from "../model/record";
-import { hasRoom } from "../model/room";
+import { hasCapacity } from "../model/capacity";
 import { readUpdate, type ServiceUpdate, writeUpdate } from "./records";
 import { currentUpdate, wantedDefinitions } from "./service";
 import { hasRunFor, imageCheckText, SLOW_SEC, slowStarter, unhealthyWriter } from "./slow-start";
@@ -110,12 +110,12 @@ export class AwaitedUpdate {
   }
 
   /** Ends the outgoing services if one of these replicas has lacked capacity for a while. The other masters follow that removal. */
-  public async makeRoom({ agents }: View, absent: readonly Wanted[]): Promise<void> {
+  public async preemptOutgoing({ agents }: View, absent: readonly Wanted[]): Promise<void> {
     const { host } = this;
     if (this.wait.generation === undefined || outgoingServices(host).length === 0) return;
     const isCramped = this.service.installed.some(
       ({ id, resources }) =>
-        absent.some((one) => one.id === id) && !agents.some((agent) => hasRoom(agent, resources)),
+        absent.some((one) => one.id === id) && !agents.some((agent) => hasCapacity(agent, resources)),
     );
     this.crampedAt = isCramped ? (this.crampedAt ?? host.clock.elapsed()) : undefined;
     if (this.crampedAt === undefined || host.clock.elapsed() - this.crampedAt < CRAMPED_SEC) return;
@@ -136,7 +136,7 @@ export class AwaitedUpdate {
     const { name, wanted } = service;
     const hasPrevious = this.update !== undefined && host.files.exists(previousFile(host, name));
     if (!hasPrevious && awaitedRoutes(host, name) === undefined) return;
-    await changing(host, name, async () => {
+    await withTaskLock(host, name, async () => {
       const update = currentUpdate(host, service);
       if (hasPrevious && update !== undefined) writeUpdate(host, name, { ...update, isConfirmed: true });
       const current = readService(host, name);

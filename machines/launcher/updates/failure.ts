@@ -1,6 +1,6 @@
 /** Handles a failed update. The master that has seen it decides, and the others follow that decision. */
-import type { Aftermath, FailureReport, Verdict } from "../../protocol/requests/deploys";
-import { changing, type Context } from "../commands/command";
+import type { Aftermath, FailureReport, RollbackDecision } from "../../protocol/requests/deploys";
+import { withTaskLock, type Context } from "../commands/command";
 import { noteFailure } from "../commands/images/note-failure";
 import { isChangedAfter } from "../commands/services/wanted";
 import { readService } from "../model/declared";
@@ -8,7 +8,7 @@ import { readArchive } from "../model/task-files";
 import { awaitingRoutes } from "../routes/versions";
 import { undoDeploy } from "./application";
 import { readUpdate, writeUpdate } from "./records";
-import { previousVersion, returnTo, rollbackObstacle } from "./rollback";
+import { previousVersion, returnTo, rollbackBlocker } from "./rollback";
 import { currentUpdate, wantedDefinitions } from "./service";
 
 /** Seconds for which a rollback waits until the deploy has undone its uploads. The old version needs its files, which no master has. */
@@ -23,17 +23,17 @@ export interface FailedUpdate {
 }
 
 /** Decides about a failed update, and rolls it back on this master if it may, together with its application. */
-export async function judgeFailure(context: Context, failed: FailedUpdate): Promise<Verdict> {
+export async function evaluateFailure(context: Context, failed: FailedUpdate): Promise<RollbackDecision> {
   const { name, generation } = failed;
-  const verdict = await changing(context, name, () => judgeService(context, failed));
+  const decision = await withTaskLock(context, name, () => evaluateService(context, failed));
   const update = readUpdate(context, name);
   const isPostponed = update?.dueAt !== undefined && update.cause === undefined;
-  if (update?.generation !== generation || update.application === undefined || isPostponed) return verdict;
-  const obstacle = verdict.kind === "stays" ? verdict.obstacle : undefined;
-  return { ...verdict, others: await undoDeploy(context, update.application, name, update.deploy, obstacle) };
+  if (update?.generation !== generation || update.application === undefined || isPostponed) return decision;
+  const blocker = decision.kind === "stays" ? decision.obstacle : undefined;
+  return { ...decision, others: await undoDeploy(context, update.application, name, update.deploy, blocker) };
 }
 
-async function judgeService(context: Context, failed: FailedUpdate): Promise<Verdict> {
+async function evaluateService(context: Context, failed: FailedUpdate): Promise<RollbackDecision> {
   const { name, generation, reason } = failed;
   const [service, common] = [readService(context, name), { generation, others: [] }];
   const definitions = wantedDefinitions(context, service);
@@ -45,8 +45,8 @@ async function judgeService(context: Context, failed: FailedUpdate): Promise<Ver
     const archive = readArchive(context, name, definitions[0]);
     return { ...common, kind: "returns", version: { definitions, archive, routes: last.routes } };
   }
-  const obstacle = await rollbackObstacle(context, service);
-  if (obstacle !== undefined) return { ...common, kind: "stays", obstacle };
+  const blocker = await rollbackBlocker(context, service);
+  if (blocker !== undefined) return { ...common, kind: "stays", obstacle: blocker };
 
   const [version, update] = [previousVersion(context, service, generation), currentUpdate(context, service)];
   if (version === undefined) return { ...common, kind: "returns" };
@@ -61,18 +61,18 @@ async function judgeService(context: Context, failed: FailedUpdate): Promise<Ver
 /** Follows the decision of any master, this one included. A job or an installation that has failed has none. */
 export async function followFailure(
   context: Context,
-  { name, application, verdict }: FailureReport,
+  { name, application, verdict: decision }: FailureReport,
 ): Promise<Aftermath> {
-  const version = verdict?.kind === "returns" ? verdict.version : undefined;
+  const version = decision?.kind === "returns" ? decision.version : undefined;
   let startsPrevious = false;
-  if (verdict === undefined || version === undefined) await noteFailure(context, name, verdict?.generation);
+  if (decision === undefined || version === undefined) await noteFailure(context, name, decision?.generation);
   else
-    startsPrevious = await changing(context, name, () =>
-      returnTo(context, readService(context, name), version, verdict.generation),
+    startsPrevious = await withTaskLock(context, name, () =>
+      returnTo(context, readService(context, name), version, decision.generation),
     );
-  const obstacle = verdict?.kind === "stays" ? verdict.obstacle : undefined;
+  const blocker = decision?.kind === "stays" ? decision.obstacle : undefined;
   const others =
-    application && (await undoDeploy(context, application.name, name, application.deploy, obstacle));
+    application && (await undoDeploy(context, application.name, name, application.deploy, blocker));
   const undoesRoutes = startsPrevious && awaitingRoutes(context).includes(name);
   return { startsPrevious, ...(undoesRoutes && { undoesRoutes }), others: others ?? [] };
 }

@@ -17,7 +17,7 @@ import type { Start } from "../pins/pins";
 import { currentUpdate, writesToVolume } from "./service";
 
 /** The longest pause between two queries to an agent, in seconds. */
-const ASK_SEC = 2;
+const POLL_SEC = 2;
 
 interface Result {
   /** Whether the last check has passed, or the image has none. */
@@ -28,8 +28,8 @@ interface Result {
 /** The result is no good if the agent does not answer, or has not written one. */
 async function resultOf(host: Host, view: View, start: Start): Promise<Result> {
   const text = await readNote(host, view, { ...start, task: start.id }, IMAGE_HEALTH_FILE);
-  const [word, ...lines] = text?.split("\n") ?? [];
-  return { isGood: word === "none" || word === "passed", output: oneLine(lines.join(" ")) };
+  const [state, ...lines] = text?.split("\n") ?? [];
+  return { isGood: state === "none" || state === "passed", output: oneLine(lines.join(" ")) };
 }
 
 function isWatched(definition: TaskInfo | undefined): boolean {
@@ -114,7 +114,7 @@ export class ImageChecks {
       if (results.get(task.framework) !== last) return;
       results.set(task.framework, (last = result));
       if (result.isGood) return this.passed();
-      await host.clock.sleep(nextLookSec(host.clock.elapsed() - began, ASK_SEC));
+      await host.clock.sleep(nextLookSec(host.clock.elapsed() - began, POLL_SEC));
     }
   }
 }

@@ -69,7 +69,7 @@ export function writeUpdate(host: Store, name: string, update: ServiceUpdate): v
 }
 
 /** The definitions whose files must stay, because they may be installed again. */
-export function heldDefinitions(host: Store, name: string): TaskInfo[] {
+export function retainedDefinitions(host: Store, name: string): TaskInfo[] {
   const { before = [], undone = [] } = readUpdate(host, name) ?? {};
   return [...before, ...undone];
 }

@@ -3,7 +3,7 @@ import type { ApplicationDeploy } from "../../../lib/contracts/deploy-options";
 import type { DeployRequests, PendingService } from "../../protocol/requests/deploys";
 import type { Host } from "../../runtime/system/ports";
 import type { Handlers } from "../api/handler";
-import { changing, leadsNow, requireName } from "../commands/command";
+import { withTaskLock, leadsNow, requireName } from "../commands/command";
 import { awaitService, waitIsHosted } from "../commands/reports/await-service";
 import { nextGeneration } from "../commands/services/next-generation";
 import { stoppedFile } from "../commands/services/service-files";
@@ -11,7 +11,7 @@ import { readService } from "../model/declared";
 import { newestPin } from "../pins/current";
 import { recordRepetitions } from "../releases/record";
 import { beginDeploy, deferWait, endDeploy, requireNotUndone } from "./application";
-import { followFailure, judgeFailure } from "./failure";
+import { followFailure, evaluateFailure } from "./failure";
 import { markAwaited, readApplication, readUpdate } from "./records";
 import { previousVersion } from "./rollback";
 
@@ -48,13 +48,13 @@ export const UPDATE_HANDLERS: Handlers<Pick<DeployRequests, Names>> = {
       );
       if (result.outcome !== "failed") return result;
       const failed = { name, generation, reason: result.reason, hasDeploy: await context.pause(0) };
-      return { ...result, verdict: await judgeFailure(context, failed) };
+      return { ...result, verdict: await evaluateFailure(context, failed) };
     },
   },
   "previous-version": {
     isHosted,
     run: (context, { name, generation }) =>
-      changing(context, requireName(name), async () =>
+      withTaskLock(context, requireName(name), async () =>
         previousVersion(context, readService(context, name), generation),
       ),
   },

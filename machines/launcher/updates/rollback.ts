@@ -21,7 +21,7 @@ import { currentUpdate, repeatable, wantedDefinitions, writesToVolume } from "./
 export const DOES_NOT_START = "its new version does not start";
 
 /** Why a service whose update has failed must keep its new version; undefined if it may roll back. Nothing else decides that. */
-export async function rollbackObstacle(context: Context, service: Service): Promise<string | undefined> {
+export async function rollbackBlocker(context: Context, service: Service): Promise<string | undefined> {
   const update = currentUpdate(context, service);
   if (update === undefined && !service.hasPrevious) return undefined;
   // `start` continues the update.

@@ -4,7 +4,7 @@ import { labelOf, type TaskInfo } from "../../runtime/model/definition";
 import type { Host } from "../../runtime/system/ports";
 import { type Context, Failure } from "../commands/command";
 import { noteOutcome } from "../commands/images/failed-versions";
-import { keepPrevious, readPrevious } from "../commands/services/previous";
+import { retainPrevious, readPrevious } from "../commands/services/previous";
 import { previousFile } from "../commands/services/service-files";
 import { switchTo } from "../commands/services/switch-to";
 import { isDamaged } from "../model/damage";
@@ -20,7 +20,7 @@ export function requireNoFailure(host: Host, name: string, application: string |
 }
 
 /**
- * Call it after `keepPrevious`, and before the new definitions are written.
+ * Call it after `retainPrevious`, and before the new definitions are written.
  *
  * @param hash that of the first new one
  */
@@ -141,10 +141,10 @@ export async function repeatUpdate(
   // All masters choose the same generation, which `next-generation` skips.
   const generation = first.declaredAt + 1;
   if (first.hash !== hashes[0])
-    keepPrevious(context, service, await context.launcher.view(0, name), undone[0], new Set(hashes));
+    retainPrevious(context, service, await context.launcher.view(0, name), undone[0], new Set(hashes));
   const replaced = versionBefore(context, service, hashes[0]);
   await noteOutcome(context, service, undefined, undone[0]);
-  await switchTo(context, service, undone, generation, { keepsPrevious: true });
+  await switchTo(context, service, undone, generation, { retainsPrevious: true });
   const { limitSec, givesUp, needsImageCheck, application } = update;
   const repeated = {
     generation,

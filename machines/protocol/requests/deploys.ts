@@ -56,7 +56,7 @@ export interface DeployRequests {
   /** Like `await-service`. If the update fails, this master decides whether it rolls back, also when the client is gone. */
   "await-update": {
     params: UpdateWait;
-    result: WaitResult & { readonly verdict?: Verdict };
+    result: WaitResult & { readonly verdict?: RollbackDecision };
     event: WaitEvent;
   };
   /** The version that served before an update, for a master that has none. */
@@ -171,7 +171,7 @@ export interface Version {
 }
 
 /** A launcher's decision about a failed update. */
-export type Verdict = {
+export type RollbackDecision = {
   readonly generation: number;
   /** The other services of its application that this has changed or spared. */
   readonly others: readonly Fate[];
@@ -195,7 +195,7 @@ export interface FailureReport {
   readonly name: string;
   readonly application?: Pick<ApplicationDeploy, "name" | "deploy">;
   /** The decision about a rollback. Only the wait for a service has one. */
-  readonly verdict?: Verdict;
+  readonly verdict?: RollbackDecision;
 }
 
 /** The actions that a master has taken after a failure. */

@@ -1,6 +1,6 @@
 import { cached } from "../model/cached";
 import { parseJson } from "../model/definition";
-import type { Clock, Web, WebAnswer, WebRequest } from "../system/ports";
+import type { Clock, Web, WebResponse, WebRequest } from "../system/ports";
 import { type AwsRequest, type Credentials, signedHeaders } from "./signature";
 
 const METADATA = "http://169.254.169.254/latest";
@@ -33,7 +33,7 @@ export class Aws {
 
   constructor(private readonly machine: { readonly clock: Clock; readonly web: Web }) {
     const life = { "x-aws-ec2-metadata-token-ttl-seconds": String(TOKEN_SEC) };
-    this.token = cached(machine.clock, TOKEN_SEC / 2, () => this.askMetadata("PUT", "api/token", life));
+    this.token = cached(machine.clock, TOKEN_SEC / 2, () => this.queryMetadata("PUT", "api/token", life));
     this.access = cached(machine.clock, ACCESS_SEC, () => this.readAccess());
   }
 
@@ -41,7 +41,7 @@ export class Aws {
   public async metadata(path: string): Promise<string | undefined> {
     const token = await this.token();
     if (token === undefined) return undefined;
-    return this.askMetadata("GET", `meta-data/${path}`, { "x-aws-ec2-metadata-token": token });
+    return this.queryMetadata("GET", `meta-data/${path}`, { "x-aws-ec2-metadata-token": token });
   }
 
   /** Sends a signed request to a service in this machine's region. */
@@ -50,7 +50,7 @@ export class Aws {
     own: AwsRequest["headers"],
     body: string,
     limitSec = CALL_LIMIT_SEC,
-  ): Promise<WebAnswer> {
+  ): Promise<WebResponse> {
     const access = await this.access();
     if (access === undefined) return { ok: false, text: "the metadata service has no credentials of a role" };
     const { region, domain, credentials } = access;
@@ -75,7 +75,7 @@ export class Aws {
     return credentials?.Token ? { region, domain, role, credentials } : undefined;
   }
 
-  private async askMetadata(method: WebRequest["method"], path: string, headers: WebRequest["headers"]) {
+  private async queryMetadata(method: WebRequest["method"], path: string, headers: WebRequest["headers"]) {
     const url = `${METADATA}/${path}`;
     const { ok, text } = await this.machine.web({ method, url, headers, limitSec: METADATA_LIMIT_SEC });
     return ok ? text.trim() : undefined;

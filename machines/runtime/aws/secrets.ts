@@ -2,7 +2,7 @@
 import { parseJson, type Variable } from "../model/definition";
 import type { Access, Aws } from "./aws";
 
-interface SecretAnswer {
+interface SecretResponse {
   readonly Parameter?: { readonly Value?: string };
   readonly SecretString?: string;
   readonly __type?: string;
@@ -30,17 +30,17 @@ export async function withValue(aws: Aws, { region, role }: Access, variable: Va
       : ["secretsmanager.GetSecretValue", { SecretId: id }];
   const headers = { "content-type": "application/x-amz-json-1.1", "x-amz-target": target };
   const { ok, text } = await aws.call(service, headers, JSON.stringify(request), LIMIT_SEC);
-  const answer = parseJson<SecretAnswer>(text) ?? {};
-  if (!ok) throw failure(refusalIn(answer, role) ?? text.slice(0, 200));
+  const response = parseJson<SecretResponse>(text) ?? {};
+  if (!ok) throw failure(refusalIn(response, role) ?? text.slice(0, 200));
 
-  const whole = answer.Parameter?.Value ?? answer.SecretString;
+  const whole = response.Parameter?.Value ?? response.SecretString;
   if (whole === undefined) throw failure("it holds no text; name another");
   const value = key ? fieldOf(whole, key) : whole;
   if (value === undefined) throw failure(`it has no field ${JSON.stringify(key)}; name another`);
   return { ...variable, secret: { type: "VALUE", value: { data: Buffer.from(value).toString("base64") } } };
 }
 
-function refusalIn({ __type: type, message, Message }: SecretAnswer, role: string): string | undefined {
+function refusalIn({ __type: type, message, Message }: SecretResponse, role: string): string | undefined {
   if (type === undefined) return undefined;
   // For a wrong signature, the further lines quote the request with this machine's session token.
   const cause = [type.replace(/.*#/, ""), (message ?? Message)?.split("\n")[0]].filter(Boolean).join(", ");

@@ -7,7 +7,7 @@ export interface RoleCredentials extends Credentials {
   readonly Expiration: string;
 }
 
-export type RoleAnswer = { readonly credentials: RoleCredentials } | { readonly problem: string };
+export type RoleResponse = { readonly credentials: RoleCredentials } | { readonly problem: string };
 
 /** The most that STS allows if the caller is a role itself. */
 const SESSION_SEC = 3600;
@@ -20,7 +20,7 @@ const LIMIT_SEC = 8;
  * @param session the name under which CloudTrail lists their use
  * @see https://docs.aws.amazon.com/STS/latest/APIReference/API_AssumeRole.html
  */
-export async function assumeRole(aws: Aws, arn: string, session: string): Promise<RoleAnswer> {
+export async function assumeRole(aws: Aws, arn: string, session: string): Promise<RoleResponse> {
   const query = new URLSearchParams({
     Action: "AssumeRole",
     Version: "2011-06-15",
@@ -31,7 +31,7 @@ export async function assumeRole(aws: Aws, arn: string, session: string): Promis
   const headers = { "content-type": "application/x-www-form-urlencoded" };
   const { ok, text } = await aws.call("sts", headers, query.toString(), LIMIT_SEC);
   const field = (name: string): string => new RegExp(`<${name}>([^<]*)<`).exec(text)?.[1]?.trim() ?? "";
-  const failure = (why: string): RoleAnswer => ({ problem: `cannot assume the role ${arn}: ${why}` });
+  const failure = (why: string): RoleResponse => ({ problem: `cannot assume the role ${arn}: ${why}` });
 
   if (ok) {
     const credentials = {

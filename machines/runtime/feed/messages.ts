@@ -1,6 +1,6 @@
 /** The messages of the feed. */
 import { deflateRawSync, inflateRawSync } from "node:zlib";
-import type { RoleAnswer } from "../aws/sts";
+import type { RoleResponse } from "../aws/sts";
 import { parseJson } from "../model/definition";
 import type { Store } from "../system/ports";
 
@@ -42,8 +42,8 @@ export interface Question {
   readonly awaitsRouters?: true;
 }
 
-export interface Answer {
-  readonly role?: RoleAnswer;
+export interface FeedResponse {
+  readonly role?: RoleResponse;
   /** For each of `leaving`. */
   readonly waits?: readonly Wait[];
   /** The addresses of the routers that have confirmed. */
@@ -99,7 +99,7 @@ export interface FromLauncher {
   readonly changes?: readonly TableChange[];
   /** The launcher ends the connection. This is the address of the leader, or empty if it knows none. */
   readonly elsewhere?: string;
-  readonly answer?: Answer;
+  readonly answer?: FeedResponse;
   /** Asks a router for the requests of these services. */
   readonly counted?: readonly string[];
   readonly drain?: Drain;

@@ -44,16 +44,16 @@ function addressesOf({ statuses = [] }: TaskJson): string[] {
 /** @param lacksAgents whether the leader is new, and still waits for agents whose tasks it does not know */
 export function processRows(state: MasterState, lacksAgents: boolean): Rows<NamedProcess> {
   const rows = new Map<string, NamedProcess>();
-  rows.set("leader", { kind: "leader", lacksAgents, ...placeOf(state.leader) });
-  for (const { id, pid } of state.slaves ?? []) rows.set(id, { kind: "agent", ...placeOf(pid) });
+  rows.set("leader", { kind: "leader", lacksAgents, ...hostAndPort(state.leader) });
+  for (const { id, pid } of state.slaves ?? []) rows.set(id, { kind: "agent", ...hostAndPort(pid) });
   for (const { id, name, pid, hostname } of state.frameworks ?? []) {
-    if (pid) rows.set(id, { kind: "framework", name, ...placeOf(pid) });
+    if (pid) rows.set(id, { kind: "framework", name, ...hostAndPort(pid) });
     else if (hostname) rows.set(id, { kind: "framework", name, host: hostname });
   }
   return rows;
 }
 
-function placeOf(pid: string): Pick<NamedProcess, "host" | "port"> {
+function hostAndPort(pid: string): Pick<NamedProcess, "host" | "port"> {
   return { host: hostOf(endpointOf(pid)), port: Number(pid.slice(pid.lastIndexOf(":") + 1)) };
 }
 

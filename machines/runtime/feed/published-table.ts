@@ -9,7 +9,7 @@ export interface PublishedTable {
   /** It depends only on the content, so an agent need not get the table again from a new leader. */
   readonly hash: string;
   /** How it differs from the table with the hash `from`. */
-  readonly step?: Pick<TableChange, "rows" | "removed"> & { readonly from: string };
+  readonly delta?: Pick<TableChange, "rows" | "removed"> & { readonly from: string };
 }
 
 export function published(rows: Rows<unknown>, before?: PublishedTable): PublishedTable {
@@ -19,14 +19,14 @@ export function published(rows: Rows<unknown>, before?: PublishedTable): Publish
   const changed = [...rows].filter(([key]) => texts.get(key) !== before.texts.get(key));
   const removed = [...before.texts.keys()].filter((key) => !rows.has(key));
   if (changed.length + removed.length === 0) return { ...before, rows };
-  return { rows, texts, hash: hashOf(texts), step: { from: before.hash, rows: changed, removed } };
+  return { rows, texts, hash: hashOf(texts), delta: { from: before.hash, rows: changed, removed } };
 }
 
 /** The change for an agent that has the table with this hash, or none. */
 export function changeFrom(has: string | undefined, name: string, table: PublishedTable): TableChange {
-  const { hash, step } = table;
-  if (step === undefined || step.from !== has) return { name, hash, rows: [...table.rows] };
-  return { name, hash, rows: step.rows, removed: step.removed };
+  const { hash, delta } = table;
+  if (delta === undefined || delta.from !== has) return { name, hash, rows: [...table.rows] };
+  return { name, hash, rows: delta.rows, removed: delta.removed };
 }
 
 /** The rows after a change, sorted by key, so that they do not depend on the changes before. */

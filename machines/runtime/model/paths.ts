@@ -21,7 +21,7 @@ export interface Paths {
   /** The certificates that this master has. */
   readonly certificates: string;
   /** On the first master, the lock file that names the one machine that may reboot for updates. */
-  readonly rebootTurn: string;
+  readonly rebootLock: string;
   /** The records from before a master was replaced. */
   readonly handOver: string;
   /** The units of systemd. */
@@ -41,7 +41,7 @@ export function pathsOf(root: string, system = ""): Paths {
     router: `${system}/opt/cdktf-mesos/router`,
     routerSettings: `${system}/etc/cdktf-mesos/router`,
     certificates: `${system}/var/lib/cdktf-mesos/router/certificates`,
-    rebootTurn: `${system}/var/lib/cdktf-mesos/reboots/turn`,
+    rebootLock: `${system}/var/lib/cdktf-mesos/reboots/turn`,
     handOver: `${system}${HAND_OVER_FOLDER}`,
     units: `${system}/etc/systemd/system`,
   };

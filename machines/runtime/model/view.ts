@@ -167,14 +167,14 @@ function visitorOf({ id, slave_id: agent, statuses = [], labels }: TaskJson): Vi
   const visits = labels?.find(({ key }) => key === VISITS_LABEL)?.value?.split(" ");
   return {
     agent,
-    ...placeOf(statuses),
+    ...taskLocation(statuses),
     startedAt: statuses[0]?.timestamp ?? 0,
     visits,
     service: parseOneOffId(id)?.service,
   };
 }
 
-function placeOf(statuses: readonly StatusJson[]): Pick<Task, "address" | "container"> {
+function taskLocation(statuses: readonly StatusJson[]): Pick<Task, "address" | "container"> {
   const status = statuses.at(-1)?.container_status;
   return {
     address: status?.network_infos?.[0]?.ip_addresses?.[0]?.ip_address,
@@ -210,11 +210,11 @@ function taskOf(id: TaskId, json: TaskJson, owner: Framework, isReachable: boole
   const last = statuses.at(-1);
   const isChecked = json.health_check !== undefined;
   const isHealthy = state === "TASK_RUNNING" && (!isChecked || last?.healthy === true) && isReachable;
-  const { address, container } = placeOf(statuses);
+  const { address, container } = taskLocation(statuses);
   const [drainSec, ports] = labelIn(json.labels, "routes")?.split(" ") ?? [];
   const canServe =
     state === "TASK_RUNNING" && address !== undefined && (!isChecked || last?.healthy !== undefined);
-  const volumes = heldVolumes(json.resources);
+  const volumes = usedVolumes(json.resources);
   // The task that fills volumes has its service's labels, and its agent's address.
   const rank = !canServe || id.isFill ? 0 : isHealthy ? 2 : 1;
   return {
@@ -277,6 +277,6 @@ export function onlyService(view: View, name: string | undefined): View {
 export const NO_LEADER = "no leading Mesos master answers";
 
 /** The volumes of which a task has all or a share, by their own resources. */
-export function heldVolumes(amounts: Amounts = {}): string[] {
+export function usedVolumes(amounts: Amounts = {}): string[] {
   return Object.keys(amounts).flatMap((name) => /^(?:shared-)?(volume-.*)/.exec(name)?.[1] ?? []);
 }

@@ -61,7 +61,7 @@ export function parseServices(text: string): Service[] {
 }
 
 /** A master that was replaced has no routes until the next deploy. So a service keeps those that it had, as long as it has replicas. */
-export function keptRoutes(
+export function preservedRoutes(
   published: Rows<string>,
   earlier: Rows<string>,
   replicas: Rows<string>,

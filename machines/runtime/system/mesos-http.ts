@@ -49,25 +49,25 @@ export function sendToMesos({ files, paths }: Store, request: HttpRequest): http
   return sent;
 }
 
-export interface HttpAnswer {
+export interface HttpResponse {
   readonly status: number;
   readonly body: Buffer;
   /** The endpoint that a redirect names. */
   readonly redirect?: string;
 }
 
-const ANSWER_MS = 5000;
+const RESPONSE_MS = 5000;
 
 /** Sends a request, and reads its whole response. Undefined if that does not come in time. */
-export function askMesos(host: Store, request: HttpRequest): Promise<HttpAnswer | undefined> {
+export function callMesos(host: Store, request: HttpRequest): Promise<HttpResponse | undefined> {
   return new Promise((done) => {
     const sent = sendToMesos(host, request);
-    const finish = (answer?: HttpAnswer): void => {
+    const finish = (result?: HttpResponse): void => {
       clearTimeout(timer);
       sent.destroy();
-      done(answer);
+      done(result);
     };
-    const timer = setTimeout(finish, ANSWER_MS);
+    const timer = setTimeout(finish, RESPONSE_MS);
     sent.on("error", () => finish());
     sent.on("response", (response) => {
       const { likely = Buffer.alloc(0) } = request;

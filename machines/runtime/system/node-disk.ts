@@ -22,14 +22,14 @@ export const nodeDisk: Disk = {
   lock(path, waitSec) {
     // This sets the time of the file, by which the masters postpone night reboots after a change.
     const descriptor = fs.openSync(path, "w", 0o600);
-    const release = (): void => fs.closeSync(descriptor);
+    const unlock = (): void => fs.closeSync(descriptor);
     const wait = waitSec === 0 ? ["--nonblock"] : ["--wait", String(waitSec)];
     return new Promise((done, fail) => {
       spawn("flock", [...wait, "3"], { stdio: ["ignore", "ignore", "inherit", descriptor] })
         .on("error", fail)
         .on("close", (code) => {
-          if (code !== 0) release();
-          done(code === 0 ? release : undefined);
+          if (code !== 0) unlock();
+          done(code === 0 ? unlock : undefined);
         });
     });
   },

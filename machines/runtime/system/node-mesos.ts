@@ -1,7 +1,7 @@
 import { MESOS_MASTER_PORT } from "../../../lib/contracts/ports";
 import { parseJson } from "../model/definition";
 import { type GetTasks, hostOf, type MasterState, type SchedulerEvent } from "../model/mesos-json";
-import { askMesos, type HttpAnswer, type HttpRequest, sendToMesos } from "./mesos-http";
+import { callMesos, type HttpResponse, type HttpRequest, sendToMesos } from "./mesos-http";
 import { oneAtATime } from "./one-at-a-time";
 import type { Host, Mesos, Subscription, SubscriptionListener } from "./ports";
 
@@ -19,17 +19,17 @@ export function nodeMesos(host: Machine, addresses?: readonly string[]): Mesos {
   /** The master that answered last. It is asked first, because each one that is switched off costs two seconds. */
   let leader: string | undefined;
   const masters = (): string[] => (addresses ? endpointsOf(addresses, leader) : mastersOf(host, leader));
-  const ask = async (request: HttpRequest): Promise<string | undefined> =>
-    bodyOf(await askMesos(host, request))?.toString();
-  const askLeader = async (request: Omit<HttpRequest, "endpoint">): Promise<Buffer | undefined> => {
-    const [queue, asked] = [masters(), new Set<string>()];
+  const query = async (request: HttpRequest): Promise<string | undefined> =>
+    bodyOf(await callMesos(host, request))?.toString();
+  const queryLeader = async (request: Omit<HttpRequest, "endpoint">): Promise<Buffer | undefined> => {
+    const [queue, queried] = [masters(), new Set<string>()];
     for (let endpoint = queue.shift(); endpoint !== undefined; endpoint = queue.shift()) {
-      if (asked.has(endpoint)) continue;
-      asked.add(endpoint);
-      const answer = await askMesos(host, { ...request, endpoint });
+      if (queried.has(endpoint)) continue;
+      queried.add(endpoint);
+      const response = await callMesos(host, { ...request, endpoint });
       // Masters that a redirect names belong to the cluster, so they get the password too.
-      if (answer?.redirect !== undefined) queue.unshift(answer.redirect);
-      const body = bodyOf(answer);
+      if (response?.redirect !== undefined) queue.unshift(response.redirect);
+      const body = bodyOf(response);
       if (body === undefined) continue;
       leader = endpoint;
       return body;
@@ -38,8 +38,8 @@ export function nodeMesos(host: Machine, addresses?: readonly string[]): Mesos {
     return undefined;
   };
   const tasksIn = (text: string | undefined): GetTasks | undefined => {
-    const answer = parseJson<{ get_tasks?: GetTasks }>(text);
-    return answer && (answer.get_tasks ?? {});
+    const response = parseJson<{ get_tasks?: GetTasks }>(text);
+    return response && (response.get_tasks ?? {});
   };
   /** The answer from which each state was parsed. */
   const bodies = new WeakMap<MasterState, Buffer>();
@@ -47,34 +47,36 @@ export function nodeMesos(host: Machine, addresses?: readonly string[]): Mesos {
     masters,
     async state(last) {
       const likely = last && bodies.get(last);
-      const body = await askLeader({ path: "/state", as: "operator", likely });
+      const body = await queryLeader({ path: "/state", as: "operator", likely });
       if (body === undefined) return undefined;
       if (body === likely) return last;
       const state = parseJson<MasterState>(body.toString());
       if (state instanceof Object) bodies.set(state, body);
       return state;
     },
-    tasks: async () => tasksIn((await askLeader(GET_TASKS))?.toString()),
+    tasks: async () => tasksIn((await queryLeader(GET_TASKS))?.toString()),
     // An agent serves requests one at a time, even those that have timed out. With one for each task, all could time out for ever.
     agentState: oneAtATime(async (endpoint) =>
-      parseJson(await ask({ endpoint, path: "/state", as: "operator" })),
+      parseJson(await query({ endpoint, path: "/state", as: "operator" })),
     ),
-    agentTasks: async (endpoint) => tasksIn(await ask({ endpoint, ...GET_TASKS })),
-    read: (endpoint, path) => ask({ endpoint, path, as: "operator" }),
+    agentTasks: async (endpoint) => tasksIn(await query({ endpoint, ...GET_TASKS })),
+    read: (endpoint, path) => query({ endpoint, path, as: "operator" }),
     async tearDown(endpoint, framework) {
       const body = `frameworkId=${encodeURIComponent(framework)}`;
-      return (await ask({ endpoint, path: "/teardown", as: "launcher", body })) !== undefined;
+      return (await query({ endpoint, path: "/teardown", as: "launcher", body })) !== undefined;
     },
     async changeAgent(type, agent, fields) {
       const body = { type, [type.toLowerCase()]: { agent_id: { value: agent }, ...fields } };
-      return (await askLeader({ path: "/api/v1", as: "launcher", body })) !== undefined;
+      return (await queryLeader({ path: "/api/v1", as: "launcher", body })) !== undefined;
     },
     subscribe: (endpoint, call, to) => subscribe(host, endpoint, call, to),
   };
 }
 
-function bodyOf(answer: HttpAnswer | undefined): Buffer | undefined {
-  return answer !== undefined && answer.status >= 200 && answer.status < 300 ? answer.body : undefined;
+function bodyOf(response: HttpResponse | undefined): Buffer | undefined {
+  return response !== undefined && response.status >= 200 && response.status < 300
+    ? response.body
+    : undefined;
 }
 
 /** `etc/master` has the address of one master, or that of ZooKeeper, which runs on the same machines as the masters. */
@@ -121,8 +123,8 @@ function subscribe(host: Machine, endpoint: string, call: object, to: Subscripti
   return {
     close,
     async call(body) {
-      const answer = await askMesos(host, { ...request, body, headers: { "Mesos-Stream-Id": stream } });
-      return bodyOf(answer) !== undefined;
+      const response = await callMesos(host, { ...request, body, headers: { "Mesos-Stream-Id": stream } });
+      return bodyOf(response) !== undefined;
     },
   };
 }

@@ -43,7 +43,7 @@ export const nodeProcesses: Processes = {
     return { kill: (signal) => void child.kill(signal) };
   },
   find(prefixes) {
-    const fits = (word: string): boolean => prefixes.some((prefix) => word.startsWith(prefix));
+    const fits = (arg: string): boolean => prefixes.some((prefix) => arg.startsWith(prefix));
     return readdirSync("/proc")
       .filter((pid) => /^\d+$/.test(pid) && argumentsOf(pid).some(fits))
       .map((pid) => ({ kill: (signal) => void attempt(() => process.kill(Number(pid), signal)) }));

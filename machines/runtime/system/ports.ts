@@ -110,7 +110,7 @@ export interface WebRequest {
   readonly limitSec: number;
 }
 
-export interface WebAnswer {
+export interface WebResponse {
   /** Whether a response came, with a status from 200 to 299. */
   readonly ok: boolean;
   /** The body, or the reason why no answer came. */
@@ -118,7 +118,7 @@ export interface WebAnswer {
 }
 
 /** Sends a request by HTTP or HTTPS. It uses no proxy, follows no redirect and never throws. */
-export type Web = (request: WebRequest) => Promise<WebAnswer>;
+export type Web = (request: WebRequest) => Promise<WebResponse>;
 
 /** Connections that carry whole frames, in order. */
 export interface Network {

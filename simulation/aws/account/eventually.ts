@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-const STEP_MS = 10;
+const POLL_MS = 10;
 
 /** Share of the time in which a condition is checked. The rest is for what it waits for, on the same processors. */
 const CHECKING = 0.2;
@@ -25,6 +25,6 @@ export async function eventually(condition: () => boolean, timeoutMs: number): P
     const began = Date.now();
     if (condition()) return true;
     if (Date.now() >= deadline) return false;
-    await sleep(pauseAfter(Date.now() - began, STEP_MS));
+    await sleep(pauseAfter(Date.now() - began, POLL_MS));
   }
 }

@@ -20,7 +20,7 @@ export function makeKeyPair(comment: string): KeyPair {
 }
 
 /** Returns the key pair in a folder: the private key's file and the public key's text. Creates it if it is missing. */
-export function keptKeyPair(
+export function storedKeyPair(
   directory: string,
   comment: string,
 ): { privateKeyFile: string; publicKey: string } {

@@ -79,7 +79,7 @@ export class LoopbackCloud<M extends CloudMachine> implements CloudHooks {
     const owners = [...this.owners];
     return [...this.running.keys()].map((id) => ({
       id,
-      name: nameOf(this.records.get("aws_instance")?.get(id)) ?? id,
+      name: instanceName(this.records.get("aws_instance")?.get(id)) ?? id,
       addresses: owners.filter(([, owner]) => this.instanceOf(owner) === id).map(([address]) => address),
     }));
   }
@@ -205,7 +205,7 @@ export class LoopbackCloud<M extends CloudMachine> implements CloudHooks {
   }
 }
 
-function nameOf(instance: CloudObject | undefined): string | undefined {
+function instanceName(instance: CloudObject | undefined): string | undefined {
   const tags = (instance?.tags_all ?? instance?.tags) as Record<string, string> | null | undefined;
   return tags?.Name;
 }

@@ -70,7 +70,7 @@ export async function namespaceMode(): Promise<NamespaceMode> {
 
   const refusals: string[] = [];
   for (const mode of modesFor(process.getuid?.())) {
-    const refusal = await refusalOf(mode);
+    const refusal = await namespaceRefusal(mode);
     if (refusal === undefined) return mode;
     if (mode !== SUBORDINATE_MODE) refusals.push(`${mode.name}: ${JSON.stringify(refusal)}`);
   }
@@ -109,7 +109,7 @@ export function refusalMessage(refusals: readonly string[]): string {
   return `rehearsal: this host does not allow isolated machines, got ${refusals.join(" and ")}; ${namespaceFix()}`;
 }
 
-async function refusalOf(mode: NamespaceMode): Promise<string | undefined> {
+async function namespaceRefusal(mode: NamespaceMode): Promise<string | undefined> {
   const args = [...mode.unshare, "--fork", "--kill-child", "bash", "-c", PROBE];
   try {
     await promisify(execFile)("unshare", args, { timeout: 10_000, killSignal: "SIGKILL" });

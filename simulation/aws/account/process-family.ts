@@ -118,13 +118,13 @@ export function orIfGone<T>(read: () => T, otherwise: T): T {
 }
 
 /** Interval at which a command is checked for a resume after a stop, in milliseconds. */
-const PAUSE_MS = 500;
+const RESUME_POLL_MS = 500;
 
 /** Wakes `nsenter` when its command has gone on or ended. It stops with the command, and would never notice either. */
-export function followPauses(entering: number, ended: Promise<unknown>): void {
+export function followResumes(entering: number, ended: Promise<unknown>): void {
   const timer = setInterval(() => {
     if (isStopped(entering) && !childrenOf(entering).some(isStopped)) signalProcess(entering, "SIGCONT");
-  }, PAUSE_MS).unref();
+  }, RESUME_POLL_MS).unref();
   const end = () => clearInterval(timer);
   ended.then(end, end);
 }

@@ -38,7 +38,7 @@ export async function receiveMachineReports(hooks: CloudHooks): Promise<MachineR
     read(request)
       .then((text) => follow(JSON.parse(text) as Report))
       .catch((error: Error) => ({ error: error.message }))
-      .then((answer) => response.end(JSON.stringify(answer ?? {})));
+      .then((result) => response.end(JSON.stringify(result ?? {})));
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   return {

@@ -132,8 +132,8 @@ async function send(
 ): Promise<string> {
   // moto reads the service and the region from here, and checks no signature
   const authorization = `AWS4-HMAC-SHA256 Credential=AKIAEXAMPLE/20260101/${region}/${service}/aws4_request`;
-  const answer = await fetch(url + path, { method, headers: { authorization, ...headers }, body });
-  const text = await answer.text();
-  if (!answer.ok) throw new Error(`${service}: ${String(body).slice(0, 200)}: ${text}`);
+  const response = await fetch(url + path, { method, headers: { authorization, ...headers }, body });
+  const text = await response.text();
+  if (!response.ok) throw new Error(`${service}: ${String(body).slice(0, 200)}: ${text}`);
   return text;
 }

@@ -24,7 +24,7 @@ export type Combination =
     };
 
 /** Whether the arguments have the values of a condition. */
-export function holds(condition: Condition, config: Fields, defaults: Computed = {}, block = ""): boolean {
+export function isMet(condition: Condition, config: Fields, defaults: Computed = {}, block = ""): boolean {
   return Object.entries(condition).every(([path, values]) => {
     const [value = null] = valuesAt(config, within(block, path));
     return values.includes(value ?? defaults[path] ?? null);
@@ -40,7 +40,7 @@ export function combinationProblems(rule: Combination, config: Fields, defaults:
   const block = commonBlock(paths);
   const instances = block === "" ? [config] : valuesAt(config, block.split(".")).flat().filter(isFields);
   return instances.flatMap((instance) => {
-    if ("of" in rule && rule.when !== undefined && !holds(rule.when, instance, defaults, block)) return [];
+    if ("of" in rule && rule.when !== undefined && !isMet(rule.when, instance, defaults, block)) return [];
     const values = (path: string) => valuesAt(instance, within(block, path));
     const attribute = paths[0]?.split(".")[0];
     return problemsOf(rule, {

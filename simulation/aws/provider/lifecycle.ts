@@ -45,7 +45,7 @@ export class Lifecycle {
     this.cloud.put(type.name, object);
     try {
       const offered = await this.hooks.created?.(type.name, object, written);
-      const created = this.keep(type, withOffered(type, planned, object, offered));
+      const created = this.store(type, withOffered(type, planned, object, offered));
       await type.rules.follow?.(created, this.world(region), this.hooks);
       return created;
     } catch (error) {
@@ -70,7 +70,7 @@ export class Lifecycle {
     const object = finished(type, planned, computed);
     if (type.rules.stored === false) return object;
     const offered = await this.hooks.updated?.(type.name, before, object, written);
-    const updated = this.keep(type, withOffered(type, planned, object, offered));
+    const updated = this.store(type, withOffered(type, planned, object, offered));
     await type.rules.follow?.(updated, this.world(region), this.hooks);
     return updated;
   }
@@ -115,7 +115,7 @@ export class Lifecycle {
     }
   }
 
-  private keep(type: ResourceType, object: CloudObject): CloudObject {
+  private store(type: ResourceType, object: CloudObject): CloudObject {
     this.cloud.put(type.name, object);
     return object;
   }

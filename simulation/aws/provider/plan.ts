@@ -1,4 +1,4 @@
-import { combinationProblems, holds } from "./combination";
+import { combinationProblems, isMet } from "./combination";
 import type { Problem } from "./problem";
 import type { Change, Rules } from "./rules";
 import type { Block, NestedBlock } from "./schema";
@@ -40,7 +40,7 @@ export function planChange(
   const planned = fillBlock(block, request.prior, request.proposed, request.config, fill);
   const change: Change = { prior: request.prior, config: request.config, planned };
   complete(change);
-  keepPrior(block, rules, change);
+  preservePrior(block, rules, change);
   const forced = rules.plan?.(change) ?? [];
   const refusals = (rules.combinations ?? [])
     .filter((rule) => "when" in rule)
@@ -52,7 +52,7 @@ export function planChange(
 }
 
 /** Restores values whose change has no effect. */
-function keepPrior(block: Block, { kept = [], onlyWith = {} }: Rules, change: Change): void {
+function preservePrior(block: Block, { kept = [], onlyWith = {} }: Rules, change: Change): void {
   const { prior, config, planned } = change;
   if (prior === null) return;
   const isEmpty = (value: Value = null) => [null, false, 0, ""].includes(value as null);
@@ -60,7 +60,7 @@ function keepPrior(block: Block, { kept = [], onlyWith = {} }: Rules, change: Ch
   const unchanged = [
     ...(block.emptyIsNone === true ? empty.map(({ name }) => name) : []),
     ...kept.filter((name) => isAbsent(config[name])),
-    ...Object.keys(onlyWith).filter((name) => !holds(onlyWith[name] ?? {}, planned)),
+    ...Object.keys(onlyWith).filter((name) => !isMet(onlyWith[name] ?? {}, planned)),
   ];
   // the bindings may be older than the provider, and lack arguments that have rules
   for (const name of unchanged.filter((known) => known in planned)) planned[name] = prior[name] ?? null;

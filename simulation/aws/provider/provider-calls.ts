@@ -105,7 +105,7 @@ function configurationCalls({ definition, schemas, cloud }: Workshop): Record<st
       const written = fields(config);
       try {
         const found = definition.dataSource(type_name)?.(written, settings, cloud) ?? { id: type_name };
-        return { state: encodeValue(settle(block, answered(conform(block, found), written))) };
+        return { state: encodeValue(settle(block, dataSourceValues(conform(block, found), written))) };
       } catch (error) {
         return validated([problemOf(`reading ${type_name}`, error)]);
       }
@@ -114,7 +114,7 @@ function configurationCalls({ definition, schemas, cloud }: Workshop): Record<st
 }
 
 /** Values of a data source: those that the user has set, and the found ones for all others. */
-function answered(found: Fields, written: Fields): Fields {
+function dataSourceValues(found: Fields, written: Fields): Fields {
   const entries = Object.entries(found).map(([name, value]) => [name, written[name] ?? value] as const);
   return Object.fromEntries(entries);
 }

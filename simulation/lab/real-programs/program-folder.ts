@@ -45,14 +45,18 @@ export function programsIn(folder: string, names: readonly string[]): RealProgra
   const only = (program: string, files: readonly string[]) => {
     const [file, other] = files;
     if (other === undefined) return file === undefined ? undefined : path.join(folder, file);
-    throw refusal(folder, `must have one file of ${program}, got ${files.join(" and ")}`, "remove one");
+    throw programRefusal(
+      folder,
+      `must have one file of ${program}, got ${files.join(" and ")}`,
+      "remove one",
+    );
   };
   const dns = names.filter((name) => /^mesos-dns(?:_.*\.deb)?$/.test(name));
   const mesos = names.filter((name) => /mesos.*\.deb$/.test(name) && !dns.includes(name));
   const [script, images] = ["weave", "weave.tar"].map((name) => names.includes(name));
   if (script !== images) {
     const missing = script ? "'weave.tar', which 'docker save' writes of its images" : "the script 'weave'";
-    throw refusal(folder, "must have all of Weave or none", `add ${missing}`);
+    throw programRefusal(folder, "must have all of Weave or none", `add ${missing}`);
   }
   const programs = {
     mesos: only("Mesos", mesos),
@@ -62,7 +66,7 @@ export function programsIn(folder: string, names: readonly string[]): RealProgra
       : undefined,
   };
   if (Object.values(programs).some((program) => program !== undefined)) return programs;
-  throw refusal(folder, "must have real programs, got none", FORM);
+  throw programRefusal(folder, "must have real programs, got none", FORM);
 }
 
 async function checkArchitecture(file: string): Promise<void> {
@@ -70,14 +74,14 @@ async function checkArchitecture(file: string): Promise<void> {
     () => "no Debian package",
   );
   if (ARCHITECTURES.includes(architecture.trim())) return;
-  throw refusal(
+  throw programRefusal(
     file,
     `must be a package for amd64, got ${architecture.trim()}`,
     "take the one for the machines' system on amd64",
   );
 }
 
-function refusal(place: string, rule: string, fix: string): Error {
+function programRefusal(place: string, rule: string, fix: string): Error {
   return new Error(`lab: '--programs' ${rule} in ${JSON.stringify(place)}; ${fix}`);
 }
 

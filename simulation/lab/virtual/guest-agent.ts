@@ -12,7 +12,7 @@ const LOOK_MS = 500;
 /** The longest pause between two polls of whether a command has ended. */
 const LONGEST_PAUSE_MS = 1000;
 
-interface Answer {
+interface GuestResponse {
   readonly id?: number;
   readonly return?: Readonly<Record<string, unknown>>;
   readonly error?: { readonly desc: string };
@@ -24,9 +24,9 @@ interface Answer {
  * @see https://www.qemu.org/docs/master/interop/qemu-ga-ref.html
  */
 export class GuestAgent implements MachineAccess {
-  private readonly waiting = new Map<number | undefined, (answer: Answer) => void>();
+  private readonly waiting = new Map<number | undefined, (response: GuestResponse) => void>();
   private readonly bootsBefore: number;
-  private asked = 0;
+  private lastId = 0;
 
   /** @param consoleLog file with the console output of all its boots */
   constructor(
@@ -51,11 +51,11 @@ export class GuestAgent implements MachineAccess {
     const command = { path: "/usr/bin/env", arg: ["-i", ...variables, ...argv], "capture-output": true };
     try {
       // A request that a machine gets while it shuts down waits for the next boot. That must not be a command.
-      await this.ask(boot, "guest-ping", {});
-      const { pid } = await this.ask(boot, "guest-exec", command);
+      await this.request(boot, "guest-ping", {});
+      const { pid } = await this.request(boot, "guest-exec", command);
       for (let pauseMs = 20; ; pauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS)) {
         await sleep(pauseMs);
-        const status = await this.ask(boot, "guest-exec-status", { pid });
+        const status = await this.request(boot, "guest-exec-status", { pid });
         if (status.exited === true) return resultOf(status);
       }
     } catch (error) {
@@ -73,14 +73,14 @@ export class GuestAgent implements MachineAccess {
   }
 
   /** @throws Error when the agent refuses the request, or that boot has ended */
-  private async ask(
+  private async request(
     boot: number | undefined,
     execute: string,
     args: object,
   ): Promise<Record<string, unknown>> {
-    const id = ++this.asked;
+    const id = ++this.lastId;
     let look: NodeJS.Timeout | undefined;
-    const answer = await new Promise<Answer>((resolve) => {
+    const response = await new Promise<GuestResponse>((resolve) => {
       this.waiting.set(id, resolve);
       this.port.write(`${JSON.stringify({ id, execute, arguments: args })}\n`);
       look = setInterval(() => {
@@ -90,15 +90,15 @@ export class GuestAgent implements MachineAccess {
     });
     clearInterval(look);
     this.waiting.delete(id);
-    if (answer.error !== undefined) throw new Error(answer.error.desc);
-    return answer.return ?? {};
+    if (response.error !== undefined) throw new Error(response.error.desc);
+    return response.return ?? {};
   }
 
   /** A reboot may cut an answer off. The next one then continues its line. */
   private take(line: string): void {
     try {
-      const answer = JSON.parse(line.slice(Math.max(line.lastIndexOf('{"return":'), 0))) as Answer;
-      this.waiting.get(answer.id)?.(answer);
+      const response = JSON.parse(line.slice(Math.max(line.lastIndexOf('{"return":'), 0))) as GuestResponse;
+      this.waiting.get(response.id)?.(response);
     } catch {
       // nobody waits for the answers of an earlier boot
     }

@@ -85,13 +85,13 @@ async function forward(
   query: packet.Packet,
 ): Promise<Buffer | undefined> {
   for (const resolver of resolvers) {
-    const answer = await askResolver(resolver, message, timeout * 1000);
+    const answer = await queryResolver(resolver, message, timeout * 1000);
     if (answer !== undefined) return answer;
   }
   return encode(query, [], SERVFAIL);
 }
 
-function askResolver(resolver: string, message: Buffer, timeoutMs: number): Promise<Buffer | undefined> {
+function queryResolver(resolver: string, message: Buffer, timeoutMs: number): Promise<Buffer | undefined> {
   const [host = "", port = String(RESOLVER_PORT)] = resolver.split(":");
   return new Promise((resolve) => {
     const socket = dgram.createSocket("udp4");

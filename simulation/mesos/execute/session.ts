@@ -64,7 +64,7 @@ export class ExecuteSession {
   }
 
   /** Switches to another master, or to none, as soon as that is known. */
-  public turn(): void {
+  public switchMaster(): void {
     this.forgetMaster();
     this.connect();
   }

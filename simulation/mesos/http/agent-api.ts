@@ -1,5 +1,5 @@
 import { type Agent, isLive, type Task } from "../cluster-state";
-import { Answer, ApiRequest, jsonAnswer, NOT_FOUND } from "./answer";
+import { ApiResponse, ApiRequest, jsonResponse, NOT_FOUND } from "./response";
 import { memoized } from "../../../lib/contracts/memoized";
 import type { Resources } from "../resources";
 import { isQueued } from "./executor-json";
@@ -40,15 +40,15 @@ export interface AgentTasks {
  *
  * @param locate finds files in the sandboxes of its tasks
  */
-export function answerAsAgent(request: ApiRequest, agent: AgentView, locate: LocateFile): Answer {
+export function respondAsAgent(request: ApiRequest, agent: AgentView, locate: LocateFile): ApiResponse {
   const { pathname, searchParams } = new URL(request.url, "http://agent");
   switch (pathname.replace(/^\/slave\(1\)(?=\/)/, "")) {
     case "/health":
       return { status: 200 };
     case "/version":
-      return jsonAnswer({ version: MESOS_RELEASE.version });
+      return jsonResponse({ version: MESOS_RELEASE.version });
     case "/state":
-      return jsonAnswer({
+      return jsonResponse({
         version: MESOS_RELEASE.version,
         id: agent.id,
         pid: `slave(1)@${agent.address}:${AGENT_PORT}`,
@@ -62,11 +62,11 @@ export function answerAsAgent(request: ApiRequest, agent: AgentView, locate: Loc
     case "/api/v1":
       return jsonCall(request, (call) =>
         (call as { type?: string }).type === "GET_TASKS"
-          ? jsonAnswer(agentTasksJson(agent.tasks))
+          ? jsonResponse(agentTasksJson(agent.tasks))
           : { status: 501 },
       );
     case "/metrics/snapshot":
-      return jsonAnswer(agentMetrics(agent.hasMaster ?? agent.id !== "", agent.total, agent.running ?? []));
+      return jsonResponse(agentMetrics(agent.hasMaster ?? agent.id !== "", agent.total, agent.running ?? []));
     case "/files/read":
       return readSandboxFile(locate, searchParams);
     case "/files/download":

@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { type Answer, NOT_FOUND } from "./answer";
+import { type ApiResponse, NOT_FOUND } from "./response";
 
 /** Default of the flag `webui_dir` in the package of Mesos. */
 export const WEBUI_DIR = "/usr/local/share/mesos/webui";
@@ -18,7 +18,7 @@ export function isAsset(url: string): boolean {
  * @see https://github.com/apache/mesos/blob/1.11.0/3rdparty/libprocess/src/process.cpp `ProcessBase::consume(HttpEvent&&)`
  * @see https://github.com/apache/mesos/blob/1.11.0/3rdparty/libprocess/src/http_proxy.cpp `HttpProxy::process`
  */
-export function assetAnswer(url: string, locate: (file: string) => string = (file) => file): Answer {
+export function assetResponse(url: string, locate: (file: string) => string = (file) => file): ApiResponse {
   const { pathname } = new URL(url, "http://master");
   try {
     const descriptor = fs.openSync(locate(path.posix.join(WEBUI_DIR, pathname)), "r");

@@ -1,6 +1,6 @@
 import type { ClusterState, Leader } from "../cluster-state";
 import { MESSAGES } from "../messages";
-import { Answer, ApiRequest, jsonAnswer, NOT_FOUND, postOnly, textAnswer } from "./answer";
+import { ApiResponse, ApiRequest, jsonResponse, NOT_FOUND, postOnly, textResponse } from "./response";
 import { MASTER_PORT, MESOS_RELEASE } from "./mesos-release";
 import { metricsSnapshot } from "./metrics";
 import { jsonCall, operatorCall } from "./operator-api";
@@ -30,11 +30,11 @@ interface LeaderRequest {
   readonly query: URLSearchParams;
 }
 
-const LEADER_PATHS: Readonly<Record<string, (asked: LeaderRequest) => Answer>> = {
-  "/state": ({ state, leader, name }) => jsonAnswer(stateJson(state, leader, name)),
-  "/slaves": ({ state }) => jsonAnswer(slavesJson(state)),
-  "/frameworks": ({ state }) => jsonAnswer(frameworksJson(state)),
-  "/tasks": ({ state, query }) => jsonAnswer(tasksJson(state, taskQuery(query))),
+const LEADER_PATHS: Readonly<Record<string, (request: LeaderRequest) => ApiResponse>> = {
+  "/state": ({ state, leader, name }) => jsonResponse(stateJson(state, leader, name)),
+  "/slaves": ({ state }) => jsonResponse(slavesJson(state)),
+  "/frameworks": ({ state }) => jsonResponse(frameworksJson(state)),
+  "/tasks": ({ state, query }) => jsonResponse(tasksJson(state, taskQuery(query))),
   "/teardown": ({ request, state }) =>
     request.method === "POST"
       ? teardown(state, new URLSearchParams(request.body).get("frameworkId") ?? undefined)
@@ -45,24 +45,24 @@ const LEADER_PATHS: Readonly<Record<string, (asked: LeaderRequest) => Answer>> =
 };
 
 /** Answers a request to a master. Has no side effects: an event that must follow is part of the answer. */
-export function answerAsMaster(request: ApiRequest, { state, name, address, now }: MasterView): Answer {
+export function respondAsMaster(request: ApiRequest, { state, name, address, now }: MasterView): ApiResponse {
   const { pathname, searchParams: query } = new URL(request.url, "http://master");
   // libprocess answers these on every master, whether it leads or not
-  if (pathname === "/metrics/snapshot") return jsonAnswer(metricsSnapshot(state, address, now));
-  if (pathname === "/version") return jsonAnswer({ version: MESOS_RELEASE.version });
+  if (pathname === "/metrics/snapshot") return jsonResponse(metricsSnapshot(state, address, now));
+  if (pathname === "/version") return jsonResponse({ version: MESOS_RELEASE.version });
 
   const path = pathname.replace(/^\/master(?=\/)/, "");
   if (path === "/health") return { status: 200 };
-  const answer = LEADER_PATHS[path];
-  if (answer === undefined) return path === "/redirect" ? redirect(state, "") : NOT_FOUND;
+  const respond = LEADER_PATHS[path];
+  if (respond === undefined) return path === "/redirect" ? redirect(state, "") : NOT_FOUND;
   const { leader } = state;
   return leader?.address === address
-    ? answer({ request, state, leader, name, query })
+    ? respond({ request, state, leader, name, query })
     : redirect(state, request.url);
 }
 
-function redirect({ leader }: ClusterState, url: string): Answer {
-  if (leader === undefined) return textAnswer(503, MESSAGES.noLeader);
+function redirect({ leader }: ClusterState, url: string): ApiResponse {
+  if (leader === undefined) return textResponse(503, MESSAGES.noLeader);
   return { status: 307, headers: { Location: `//${leader.address}:${MASTER_PORT}${url}` } };
 }
 

@@ -18,7 +18,7 @@ import { drainInfo } from "./state-json";
 import { taskV1Json } from "./task-json";
 
 /** Answers to the read-only calls of API version 1, by the type of the call. */
-export const OPERATOR_ANSWERS: Readonly<Record<string, (state: ClusterState) => JsonObject>> = {
+export const OPERATOR_RESPONSES: Readonly<Record<string, (state: ClusterState) => JsonObject>> = {
   GET_HEALTH: () => ({ type: "GET_HEALTH", get_health: { healthy: true } }),
   GET_TASKS: (state) => ({ type: "GET_TASKS", get_tasks: tasks(state) }),
   GET_AGENTS: (state) => ({

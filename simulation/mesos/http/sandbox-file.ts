@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { MESSAGES } from "../messages";
-import { Answer, jsonAnswer, NOT_FOUND, textAnswer } from "./answer";
+import { ApiResponse, jsonResponse, NOT_FOUND, textResponse } from "./response";
 
 /** Finds the file of a path that begins with `/frameworks/`. */
 export type LocateFile = (inside: string) => string;
@@ -14,17 +14,17 @@ const MOST_BYTES = 16 * 4096;
  *
  * @param locate finds files in the sandboxes
  */
-export function readSandboxFile(locate: LocateFile, query: URLSearchParams): Answer {
+export function readSandboxFile(locate: LocateFile, query: URLSearchParams): ApiResponse {
   const file = sandboxFile(locate, query.get("path") ?? "");
   if (typeof file !== "string") return file;
   const offset = wholeNumber(query.get("offset"), -1);
   const length = wholeNumber(query.get("length"), MOST_BYTES);
-  if (offset === undefined) return textAnswer(400, MESSAGES.badNumber("offset", query.get("offset") ?? ""));
-  if (length === undefined) return textAnswer(400, MESSAGES.badNumber("length", query.get("length") ?? ""));
+  if (offset === undefined) return textResponse(400, MESSAGES.badNumber("offset", query.get("offset") ?? ""));
+  if (length === undefined) return textResponse(400, MESSAGES.badNumber("length", query.get("length") ?? ""));
   const content = fs.readFileSync(file);
-  if (offset === -1) return jsonAnswer({ offset: content.length, data: "" });
+  if (offset === -1) return jsonResponse({ offset: content.length, data: "" });
   const most = length === -1 ? MOST_BYTES : Math.min(length, MOST_BYTES);
-  return jsonAnswer({ offset, data: content.subarray(offset, offset + most).toString() });
+  return jsonResponse({ offset, data: content.subarray(offset, offset + most).toString() });
 }
 
 /**
@@ -32,7 +32,7 @@ export function readSandboxFile(locate: LocateFile, query: URLSearchParams): Ans
  *
  * @param locate finds files in the sandboxes
  */
-export function downloadSandboxFile(locate: LocateFile, query: URLSearchParams): Answer {
+export function downloadSandboxFile(locate: LocateFile, query: URLSearchParams): ApiResponse {
   const file = sandboxFile(locate, query.get("path") ?? "");
   if (typeof file !== "string") return file;
   const headers = {
@@ -43,14 +43,14 @@ export function downloadSandboxFile(locate: LocateFile, query: URLSearchParams):
 }
 
 /** Path of a file on the host, or the answer if it cannot be read. Only the sandboxes of frameworks can be read. */
-function sandboxFile(locate: LocateFile, virtual: string): string | Answer {
-  if (virtual === "") return textAnswer(400, MESSAGES.noPath);
+function sandboxFile(locate: LocateFile, virtual: string): string | ApiResponse {
+  if (virtual === "") return textResponse(400, MESSAGES.noPath);
   const inside = path.posix.normalize(virtual);
   if (!inside.startsWith("/frameworks/")) return NOT_FOUND;
   const file = locate(inside);
   const stats = fs.statSync(file, { throwIfNoEntry: false });
   if (stats === undefined) return NOT_FOUND;
-  return stats.isDirectory() ? textAnswer(400, MESSAGES.isDirectory) : file;
+  return stats.isDirectory() ? textResponse(400, MESSAGES.isDirectory) : file;
 }
 
 /** Parses a whole number or -1. Returns `otherwise` for a missing one and undefined for any other text. */

@@ -4,7 +4,7 @@ import type { ClusterEvent, Message } from "../cluster-event";
 import type { ClusterState, FrameworkInfo } from "../cluster-state";
 import { MESSAGES } from "../messages";
 import type { RunningCluster } from "../running-cluster";
-import { type Answer, STREAM_HEADER, type Subscription, textAnswer } from "./answer";
+import { type ApiResponse, STREAM_HEADER, type Subscription, textResponse } from "./response";
 import type { JsonObject } from "./json";
 import { statusV1 } from "./task-json";
 
@@ -82,10 +82,10 @@ export function isSchedulerCall(body: unknown): boolean {
  * @param stream the header `Mesos-Stream-Id`
  * @see https://github.com/apache/mesos/blob/1.11.0/src/master/http.cpp `Master::Http::scheduler`
  */
-export function schedulerCall(body: unknown, stream: string | undefined, state: ClusterState): Answer {
+export function schedulerCall(body: unknown, stream: string | undefined, state: ClusterState): ApiResponse {
   const call = (body ?? {}) as SchedulerCall;
   if (call.type === "SUBSCRIBE")
-    return stream === undefined ? subscribe(call) : textAnswer(400, MESSAGES.needlessStream);
+    return stream === undefined ? subscribe(call) : textResponse(400, MESSAGES.needlessStream);
   if (call.type !== "ACKNOWLEDGE") return { status: 501 };
   const { agent_id: agent, task_id: task, uuid } = call.acknowledge ?? {};
   if (call.framework_id === undefined) return incomplete("framework_id");
@@ -100,13 +100,13 @@ export function streamRefusal(
   state: ClusterState,
   id: string,
   stream: string | undefined,
-): Answer | undefined {
+): ApiResponse | undefined {
   const framework = state.frameworks.find((other) => other.id === id);
-  if (framework === undefined) return textAnswer(400, MESSAGES.noSuchFramework);
-  if (framework.process === undefined) return textAnswer(403, MESSAGES.notSubscribed);
-  if (stream === undefined) return textAnswer(400, MESSAGES.noStream);
+  if (framework === undefined) return textResponse(400, MESSAGES.noSuchFramework);
+  if (framework.process === undefined) return textResponse(403, MESSAGES.notSubscribed);
+  if (stream === undefined) return textResponse(400, MESSAGES.noStream);
   const isCurrent = stream === streamId(state, framework.process);
-  return isCurrent ? undefined : textAnswer(400, MESSAGES.otherStream(stream, id));
+  return isCurrent ? undefined : textResponse(400, MESSAGES.otherStream(stream, id));
 }
 
 /** Answers a subscription with an error, without subscribing it. */
@@ -140,9 +140,9 @@ export function serveSubscription(
   cluster.happen({ kind: "subscribe", process, ...subscription });
 }
 
-function subscribe({ framework_id: id, subscribe: asked }: SchedulerCall): Answer {
-  if (asked?.framework_info === undefined) return incomplete("subscribe");
-  const { name, user, principal, checkpoint = false, capabilities = [], ...rest } = asked.framework_info;
+function subscribe({ framework_id: id, subscribe: requested }: SchedulerCall): ApiResponse {
+  if (requested?.framework_info === undefined) return incomplete("subscribe");
+  const { name, user, principal, checkpoint = false, capabilities = [], ...rest } = requested.framework_info;
   const partitionAware = capabilities.some(({ type }) => type === "PARTITION_AWARE");
   const changeable = {
     name,
@@ -153,13 +153,13 @@ function subscribe({ framework_id: id, subscribe: asked }: SchedulerCall): Answe
   const subscription = {
     framework: id?.value,
     info: { user, role: "*", principal, checkpoint, ...changeable },
-    suppressed: asked.suppressed_roles?.includes("*"),
+    suppressed: requested.suppressed_roles?.includes("*"),
   };
   return { status: 200, subscription };
 }
 
-function incomplete(field: string): Answer {
-  return textAnswer(400, MESSAGES.incompleteSchedulerCall(field));
+function incomplete(field: string): ApiResponse {
+  return textResponse(400, MESSAGES.incompleteSchedulerCall(field));
 }
 
 /** Id of a connection. It has the form of a UUID, and no other leader has the same. */

@@ -44,7 +44,7 @@ export function taskV1Json(task: Task, role: string): JsonObject {
     state: task.state,
     resources: resourceListJson(task.resources, { allocation_info: { role } }),
     limits: info.limits && { mem: { value: memoryLimitOf(info) } },
-    statuses: task.statuses.map((status) => keptStatusV1(task, status)),
+    statuses: task.statuses.map((status) => storedStatusV1(task, status)),
     status_update_state: reported?.state,
     status_update_uuid: reported && uuidOf(task, reported),
     user: info.command?.user,
@@ -100,7 +100,7 @@ export function statusV1({ task, agent, container: containerId, update, uuid }: 
   };
 }
 
-function keptStatusV1(task: Task, update: Status): JsonObject {
+function storedStatusV1(task: Task, update: Status): JsonObject {
   const uuid = update.source === "SOURCE_MASTER" ? undefined : uuidOf(task, update);
   return statusV1({
     task: task.info.task_id.value,

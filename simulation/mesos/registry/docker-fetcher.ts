@@ -46,8 +46,8 @@ export class DockerFetcher {
   public async manifest(image: ImageName): Promise<string> {
     const url = `${repositoryUrl(image)}/manifests/${image.reference}`;
     const accept = ["-H", `Accept: ${FORMATS.join(",")}`];
-    const answers = await this.run(["-s", "-S", "-L", "-i", "--raw", "--http1.1", ...accept], url);
-    const { status, type, body } = lastAnswer(answers);
+    const responses = await this.run(["-s", "-S", "-L", "-i", "--raw", "--http1.1", ...accept], url);
+    const { status, type, body } = lastResponse(responses);
     if (!status.startsWith("200"))
       throw new Error(`Unexpected HTTP response '${status}' when trying to get the manifest`);
     if (type === undefined) throw new Error("No Content-Type present");
@@ -65,8 +65,8 @@ export class DockerFetcher {
   }
 
   private async download(url: string, file: string): Promise<void> {
-    const answer = await this.run(["-s", "-S", "-w", "%{http_code}\n%{redirect_url}", "-o", file], url);
-    const [code = "", moved = ""] = answer.split("\n");
+    const response = await this.run(["-s", "-S", "-w", "%{http_code}\n%{redirect_url}", "-o", file], url);
+    const [code = "", moved = ""] = response.split("\n");
     if (moved !== "") return this.download(moved, file);
     if (code === "200") return;
     const status = `${code} ${STATUS_CODES[code] ?? ""}`.trim();
@@ -97,14 +97,14 @@ export function partsOf(manifest: string): ImageParts {
 }
 
 /** The answer after redirects and those of proxies. */
-function lastAnswer(text: string): {
+function lastResponse(text: string): {
   readonly status: string;
   readonly type?: string;
   readonly body: string;
 } {
   const end = text.indexOf("\r\n\r\n");
   const [head, body] = end < 0 ? [text, ""] : [text.slice(0, end), text.slice(end + 4)];
-  if (body.startsWith("HTTP/")) return lastAnswer(body);
+  if (body.startsWith("HTTP/")) return lastResponse(body);
   const [, status = ""] = /^\S+ ([^\r\n]*)/.exec(head) ?? [];
   const [, type] = /^content-type: *([^\r\n]*)/im.exec(head) ?? [];
   return { status, type, body };

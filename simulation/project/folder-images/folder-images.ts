@@ -3,7 +3,7 @@ import * as path from "node:path";
 import type { ImageHost } from "../../aws/account/simulated-account";
 import { findImage, repositoryOf } from "../../mesos/image";
 import { isFolderImage } from "../../mesos/registry/image-name";
-import { type Template, allStepsOf } from "../../../client/stacks/template";
+import { type Template, allLocalProvisionersOf } from "../../../client/stacks/template";
 import { findBuilder, offerBuilder, offerSimulatedBuilder, saveImage } from "./builder";
 
 /** Options for the images that a project builds from folders. */
@@ -41,7 +41,7 @@ export class FolderImages {
 
   /** Call this before Terraform works on stacks. It does nothing unless one of them builds an image. */
   public async prepare(stacks: readonly Template[]): Promise<void> {
-    if (!stacks.flatMap(allStepsOf).some(({ name }) => name === "deploy-image")) return;
+    if (!stacks.flatMap(allLocalProvisionersOf).some(({ name }) => name === "deploy-image")) return;
     const builder = await (this.builder ??= this.start());
     if (builder === undefined || this.host.lacks !== undefined) return;
     for (const image of registryImages(JSON.stringify(stacks))) {

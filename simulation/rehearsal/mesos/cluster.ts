@@ -41,7 +41,7 @@ export interface ClusterOptions extends Pick<NetworkOptions, "filterFolders"> {
    *
    * @default - those of a real cluster
    */
-  readonly patience?: Patience;
+  readonly timeouts?: ClusterTimeouts;
   /**
    * Whether tasks listen and can reach each other. Otherwise their programs only check how they are started.
    *
@@ -63,7 +63,7 @@ export interface ClusterOptions extends Pick<NetworkOptions, "filterFolders"> {
 }
 
 /** Timeouts for agents and masters that stop answering. */
-export type Patience = Pick<ClusterRules, "agentTimeoutSec" | "failOver">;
+export type ClusterTimeouts = Pick<ClusterRules, "agentTimeoutSec" | "failOver">;
 
 /** A Mesos cluster simulated in this process. Its agents' tasks run on the machines of the rehearsal. */
 export class Cluster extends RunningCluster {

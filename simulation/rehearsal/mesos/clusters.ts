@@ -137,7 +137,7 @@ export class Clusters {
     const { options, startedSwitch } = this;
     const times = { agentTimeoutSec: agentTimeoutSec(), refuseSec: REFUSE_SEC, failOver: FAIL_OVER };
     const network = startedSwitch && { switch: startedSwitch, range, filterFolders: options.filterFolders };
-    return new Cluster({ name, masters, quorum, ...times, ...options.patience }, options, network);
+    return new Cluster({ name, masters, quorum, ...times, ...options.timeouts }, options, network);
   }
 }
 

@@ -4,7 +4,7 @@ import { FILL_COMMAND } from "../../../lib/contracts/fill-request";
 import { hasOlderSettings, OLDER_PROTECTION } from "../../mesos/task/older-settings";
 import { type ContainerStart, START_VARIABLE } from "../../../lib/contracts/container-spec";
 import { containerStart, taskEnvironment } from "../../mesos/task/task-command";
-import { IMAGE_HEALTH_FILE, WORD_PREFIX } from "../../../lib/contracts/definition-format";
+import { IMAGE_HEALTH_FILE, ARGUMENT_PREFIX } from "../../../lib/contracts/definition-format";
 import { removeTree } from "../../aws/account/remove-tree";
 import { kindOf, type RunnableImage } from "../../mesos/image";
 import { MESSAGES } from "../../mesos/messages";
@@ -216,7 +216,7 @@ function hasSettings(task: TaskInfo): boolean {
   if (hasOlderSettings(taskEnvironment(task))) return true;
   const { imageVolumes, ...spec } = containerStart(task) ?? {};
   const names = Object.keys(spec) as (keyof ContainerStart)[];
-  const hasWords = Object.keys(taskEnvironment(task)).some((name) => name.startsWith(WORD_PREFIX));
+  const hasWords = Object.keys(taskEnvironment(task)).some((name) => name.startsWith(ARGUMENT_PREFIX));
   return (
     hasWords || imageVolumes?.undeclared !== undefined || names.some((name) => !WITHOUT_EFFECT.includes(name))
   );

@@ -18,9 +18,9 @@ export async function addNode(
     : undefined;
   nodes.set(machine.address, { machine, router });
   const pass = (socket: Socket): void => {
-    const asked = nodes.get(socket.localAddress ?? "")?.router;
-    if (asked === undefined) socket.on("error", () => undefined).resetAndDestroy();
-    else asked.accept(socket);
+    const target = nodes.get(socket.localAddress ?? "")?.router;
+    if (target === undefined) socket.on("error", () => undefined).resetAndDestroy();
+    else target.accept(socket);
   };
   machine.listener(ROUTER_PORT)?.on("connection", pass);
   // A master that runs tasks cannot listen at every address, because they and its router need the port too.

@@ -51,15 +51,15 @@ export function forward(
       else response.writeHead(504).end();
       resolve(true);
     });
-    onward.once("response", (answer) => {
-      const headers = withHeaders(answer.headers, { ...route.responseHeaders, [REQUEST_ID]: "" });
+    onward.once("response", (upstream) => {
+      const headers = withHeaders(upstream.headers, { ...route.responseHeaders, [REQUEST_ID]: "" });
       delete headers.connection;
-      pipeline(answer, response.writeHead(answer.statusCode ?? 502, headers), () => undefined);
+      pipeline(upstream, response.writeHead(upstream.statusCode ?? 502, headers), () => undefined);
       resolve(true);
     });
-    onward.once("upgrade", (answer, _, first) => {
+    onward.once("upgrade", (upstream, _, first) => {
       socket.setTimeout(0);
-      response.writeHead(101, answer.headers).flushHeaders();
+      response.writeHead(101, upstream.headers).flushHeaders();
       socket.unshift(first);
       pipeline(request.socket, socket, request.socket, () => undefined);
       resolve(true);

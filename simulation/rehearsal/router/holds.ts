@@ -47,7 +47,7 @@ export class Holds {
   }
 
   private listens(key: string, target: Target): Promise<boolean> {
-    const ask = async (): Promise<boolean> => {
+    const probe = async (): Promise<boolean> => {
       const data = await this.probe(target)
         ?.toArray()
         .catch(() => []);
@@ -55,8 +55,8 @@ export class Holds {
       setTimeout(() => this.probes.delete(key), LOOK_MS).unref();
       return false;
     };
-    const answer = this.probes.get(key) ?? ask();
-    this.probes.set(key, answer);
-    return answer;
+    const result = this.probes.get(key) ?? probe();
+    this.probes.set(key, result);
+    return result;
   }
 }

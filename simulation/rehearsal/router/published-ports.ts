@@ -8,12 +8,12 @@ import { attempt } from "../../../lib/contracts/attempt";
 import { portKey } from "../../../lib/contracts/router";
 import { forwardPort } from "../../project/forward-port";
 import type { Rehearsal } from "../index";
-import { verdictOn } from "./traffic";
+import { decisionOn } from "./traffic";
 
 /** The file in which the real program of an agent lists what its kernel forwards. */
 const PORTS = "run/mesos-router/private/ports";
 /** The file with its decisions on clients. */
-const VERDICTS = "run/mesos-router/copies";
+const DECISIONS = "run/mesos-router/copies";
 
 /** All connections come from this computer. */
 const CLIENT = "127.0.0.1";
@@ -48,7 +48,7 @@ export class PublishedPorts {
   private readonly entrances = new Map<string, Promise<Entrance>>();
   /** The connections to replicas, each with the name of its port. */
   private readonly open = new Map<Socket, string>();
-  private turn = 0;
+  private nextReplica = 0;
 
   constructor(private readonly rehearsal: Pick<Rehearsal, "routers" | "machine" | "dial">) {}
 
@@ -70,9 +70,9 @@ export class PublishedPorts {
   }
 
   /** Closes all ports but these, with their connections. */
-  public close(kept: readonly string[] = []): void {
+  public close(retained: readonly string[] = []): void {
     for (const [name, entrance] of this.entrances) {
-      if (kept.includes(name)) continue;
+      if (retained.includes(name)) continue;
       this.entrances.delete(name);
       void entrance.then((one) => one.close());
     }
@@ -91,7 +91,7 @@ export class PublishedPorts {
   /** Whether a block or maintenance keeps this computer from a port. */
   private isRefused(name: string): boolean {
     const { task = "" } = this.listed().ports.find((one) => portKey(one) === name) ?? {};
-    return verdictOn(CLIENT, task, name, this.read(VERDICTS) ?? "") !== undefined;
+    return decisionOn(CLIENT, task, name, this.read(DECISIONS) ?? "") !== undefined;
   }
 
   /** Connects to the next replica, unless the flow has one that still serves. */
@@ -101,7 +101,7 @@ export class PublishedPorts {
     const { targets = [], protocol } = ports.find((one) => portKey(one) === name) ?? {};
     if (flow !== undefined && targets.includes(flow.target) && !flow.socket.destroyed) return flow;
     flow?.socket.destroy();
-    const target = targets[this.turn++ % targets.length];
+    const target = targets[this.nextReplica++ % targets.length];
     if (target === undefined) return undefined;
     const [address, port] = target.split(":");
     const socket = this.rehearsal.dial(agent, Number(port), address, protocol);

@@ -23,7 +23,7 @@ import {
   MAINTENANCE_PAGE,
   MAINTENANCE_RETRY_SEC,
 } from "../../../lib/contracts/traffic-rules";
-import { clientOf, Limits, LogSender, type Passage, type Proxies, verdictOn } from "./traffic";
+import { clientOf, Limits, LogSender, type Passage, type Proxies, decisionOn } from "./traffic";
 
 /** The only port of a simulated router: it has no HTTPS. */
 export const ROUTER_PORT = 80;
@@ -56,7 +56,7 @@ interface Configuration {
   readonly limits: Limits;
   readonly proxies: Proxies;
   /** Numbers of answers, by "INDEX_OF_ROUTE CLASS_OF_STATUS". */
-  readonly answers: Map<string, number>;
+  readonly responses: Map<string, number>;
   /** Response times of the last requests and the longest of all, in milliseconds. */
   readonly times: Map<Route, { readonly last: readonly number[]; readonly longest: number }>;
 }
@@ -71,7 +71,7 @@ export class Router {
   );
   private configuration?: Configuration;
   private log?: LogSender;
-  private turn = 0;
+  private nextReplica = 0;
   /** When a load balancer last asked, in milliseconds. */
   private checked = 0;
 
@@ -134,7 +134,7 @@ export class Router {
       routes: parseRoutes(this.read("private/applied") ?? ""),
       limits: new Limits(),
       proxies: JSON.parse(this.read("settings.json", SETTINGS) ?? "{}") as Proxies,
-      answers: new Map(),
+      responses: new Map(),
       times: new Map(),
     };
   }
@@ -151,9 +151,9 @@ export class Router {
     const { configuration } = this;
     const { url = "/", headers } = request;
     if (configuration === undefined) return void response.destroy();
-    const { id, routes, answers } = configuration;
+    const { id, routes, responses } = configuration;
     const own = OWN_PATH.exec(url)?.[1];
-    if (own !== undefined) return this.answerItself(own, id, response);
+    if (own !== undefined) return this.respondItself(own, id, response);
     const host = meantHost(routes, headers.host ?? "");
     const route = findRoute(routes, host, url);
     const client = clientOf(
@@ -170,7 +170,7 @@ export class Router {
       return plain(response.setHeader(NO_ROUTE_HEADER, 1), 404, "No application has this address.");
     response.once("finish", () => {
       const key = `${routes.indexOf(route)} ${Math.floor(response.statusCode / 100)}`;
-      answers.set(key, (answers.get(key) ?? 0) + 1);
+      responses.set(key, (responses.get(key) ?? 0) + 1);
     });
     if (this.refuses(route, configuration.limits, client, request, response)) return;
     const redirect = redirectOf(route, headers.host ?? "", url);
@@ -188,19 +188,19 @@ export class Router {
     response: http.ServerResponse,
   ): boolean {
     const key = routeKey({ host: route.host ?? undefined, path: route.path });
-    const verdict = verdictOn(client, route.task, key, this.read("copies") ?? "");
-    const retrySec = verdict === "block" ? undefined : limits.refusal(route, client, request);
-    if (verdict === "block") plain(response, 403, "Your address is blocked.");
+    const decision = decisionOn(client, route.task, key, this.read("copies") ?? "");
+    const retrySec = decision === "block" ? undefined : limits.refusal(route, client, request);
+    if (decision === "block") plain(response, 403, "Your address is blocked.");
     else if (retrySec !== undefined)
       plain(response.setHeader("Retry-After", retrySec), 429, "Too many requests.");
     else if (!isLoggedIn(route, request.headers.authorization))
       response.writeHead(401, { "WWW-Authenticate": `Basic realm="${key}"` }).end();
-    else if (verdict === "maintenance" && route.redirectTo === undefined)
+    else if (decision === "maintenance" && route.redirectTo === undefined)
       response.writeHead(503, MAINTENANCE_HEADERS).end(route.page ?? MAINTENANCE_PAGE);
     return response.headersSent;
   }
 
-  private answerItself(own: string, id: string, response: http.ServerResponse): void {
+  private respondItself(own: string, id: string, response: http.ServerResponse): void {
     const [time = "0", replicas = "none"] = this.read("state")?.match(/\S+/g) ?? [];
     response.setHeader(REPLICAS_HEADER, replicas);
     if (this.read("closes") !== undefined) return plain(response, 503, "This router closes.");
@@ -222,7 +222,7 @@ export class Router {
   ): Promise<void> {
     const targets = await this.holds.targets(route.task, (replicas) => targetsOf(route, routes, replicas));
     if (response.destroyed) return;
-    const first = this.turn++ % targets.length;
+    const first = this.nextReplica++ % targets.length;
     for (const target of [...targets.slice(first), ...targets.slice(0, first)]) {
       const socket = this.dial(...target);
       passage.server = target[0];
@@ -263,12 +263,12 @@ export class Router {
 
   /** The columns that `router-status` reads. */
   private statistics(): string {
-    const { routes = [], answers } = this.configuration ?? {};
+    const { routes = [], responses } = this.configuration ?? {};
     const replicas = this.read("copies") ?? "";
     const rows = routes.map((route, index) => [
       ...[`${route.task}:${route.port ?? 0}:${index}`, "BACKEND", targetsOf(route, routes, replicas).length],
       ...this.timesOf(route),
-      ...STATUS_CLASSES.map((digit) => answers?.get(`${index} ${digit}`) ?? 0),
+      ...STATUS_CLASSES.map((digit) => responses?.get(`${index} ${digit}`) ?? 0),
     ]);
     const names = [
       "# pxname",

@@ -49,8 +49,8 @@ export function parseRoutes(text: string): Route[] {
 
 /** The route of a request, by its header `Host` and its URL. */
 export function findRoute(routes: readonly Route[], header: string, url: string): Route | undefined {
-  const asked = decodedPath(url);
-  return routesOfHost(routes, header).find((route) => takes(route, asked));
+  const requested = decodedPath(url);
+  return routesOfHost(routes, header).find((route) => takes(route, requested));
 }
 
 /** Whether an application could read the path as that of a guarded route. HAProxy answers such a request with 400. */
@@ -89,11 +89,12 @@ function routesOfHost(routes: readonly Route[], header: string): Route[] {
   return end < 0 ? own : own.slice(0, end);
 }
 
-function takes(route: Route, asked: string): boolean {
+function takes(route: Route, requested: string): boolean {
   const { path, pathMatch } = route;
-  if (isGuarded(route)) return matches(routePattern(route), asked);
+  if (isGuarded(route)) return matches(routePattern(route), requested);
   return (
-    asked === path || (pathMatch !== "exact" && asked.startsWith(pathMatch === "prefix" ? path : `${path}/`))
+    requested === path ||
+    (pathMatch !== "exact" && requested.startsWith(pathMatch === "prefix" ? path : `${path}/`))
   );
 }
 

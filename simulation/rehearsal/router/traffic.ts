@@ -59,18 +59,19 @@ function isPreflight(request: Request): boolean {
 }
 
 /** The decision in the file `copies` on a client of a service, at the route or the published port with the key `entrance`. */
-export function verdictOn(
+export function decisionOn(
   client: string,
   service: string,
   entrance: string,
-  copies: string,
+  replicas: string,
 ): "block" | "maintenance" | undefined {
   // The smallest networks come first.
-  const [, , verdict = ""] =
-    [...copies.matchAll(/^(\S+) gets (\S+)$/gm)].find(([, network = ""]) => contains(network, client)) ?? [];
+  const [, , decision = ""] =
+    [...replicas.matchAll(/^(\S+) gets (\S+)$/gm)].find(([, network = ""]) => contains(network, client)) ??
+    [];
   const { blocks, maintenance } = marksOf(service, entrance);
-  if (blocks.some((mark) => verdict.includes(mark))) return "block";
-  return maintenance.some((mark) => verdict.includes(mark)) ? "maintenance" : undefined;
+  if (blocks.some((mark) => decision.includes(mark))) return "block";
+  return maintenance.some((mark) => decision.includes(mark)) ? "maintenance" : undefined;
 }
 
 /** Counts the requests of each client. HAProxy estimates the same sliding window. */
@@ -131,8 +132,8 @@ export class LogSender {
       const status = response.headersSent ? response.statusCode : -1;
       const figures = `status=${status} bytes=${socket.bytesWritten - before} ms=${Date.now() - began}`;
       const { backend, server, id, client } = passage;
-      const asked = `method=${method} path=${url.split("?")[0]} host=${host}`;
-      const line = `${Date.now()} ${backend} ${server} client=${client} ${figures} id=${id} ${asked}`;
+      const requested = `method=${method} path=${url.split("?")[0]} host=${host}`;
+      const line = `${Date.now()} ${backend} ${server} client=${client} ${figures} id=${id} ${requested}`;
       const { pipe } = this;
       // A full pipe drops the line.
       if (pipe !== undefined) attempt(() => writeSync(pipe, `${line.slice(0, 2047)}\n`, null, "latin1"));

@@ -75,11 +75,11 @@ export class StandIns {
       const request = parseRequest(received);
       if (request === undefined) return;
       socket.removeAllListeners("data").resume();
-      void this.answer(socket, request, gone.signal);
+      void this.respond(socket, request, gone.signal);
     });
   }
 
-  private async answer(socket: net.Socket, request: Request, gone: AbortSignal): Promise<void> {
+  private async respond(socket: net.Socket, request: Request, gone: AbortSignal): Promise<void> {
     const program = this.programs[request.name];
     if (request.token !== this.token || program === undefined) return void socket.destroy();
     const write = (mark: string) => (text: string) => {

@@ -11,7 +11,7 @@ export interface JournalEntry {
 }
 
 /** Number of lines kept for `journalctl`; the file has all. */
-const KEPT = 20_000;
+const RETAINED = 20_000;
 
 /** Output of a machine's units in the order in which it arrived. A file keeps a copy. */
 export class Journal {
@@ -26,7 +26,7 @@ export class Journal {
     if (this.closed) return;
     const entry = { unit, at: Date.now(), text };
     this.entries.push(entry);
-    if (this.entries.length > KEPT * 2) this.entries = this.entries.slice(-KEPT);
+    if (this.entries.length > RETAINED * 2) this.entries = this.entries.slice(-RETAINED);
     fs.appendFileSync(this.file, `${new Date(entry.at).toISOString()} ${unit} ${text}\n`);
   }
 

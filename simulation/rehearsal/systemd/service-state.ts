@@ -57,7 +57,7 @@ export type Effect =
   | { readonly kind: "timer"; readonly seconds: number };
 
 /** A new state, and the actions that lead to it. */
-export interface Step {
+export interface Transition {
   readonly state: ServiceState;
   readonly effects: readonly Effect[];
 }
@@ -79,7 +79,11 @@ const CLEAN_SIGNALS: readonly string[] = ["SIGHUP", "SIGINT", "SIGTERM", "SIGPIP
  *
  * @see https://www.freedesktop.org/software/systemd/man/latest/systemd.service.html
  */
-export function transition(state: ServiceState, event: ServiceEvent, definition: ServiceDefinition): Step {
+export function transition(
+  state: ServiceState,
+  event: ServiceEvent,
+  definition: ServiceDefinition,
+): Transition {
   switch (event.kind) {
     case "start":
       return isIdle(state.phase) ? begin({ ...state, restarts: 0 }, event.at, definition) : stay(state);
@@ -152,11 +156,11 @@ export function restartsAfter(
   }
 }
 
-function go(state: ServiceState, ...effects: Effect[]): Step {
+function go(state: ServiceState, ...effects: Effect[]): Transition {
   return { state, effects };
 }
 
-function stay(state: ServiceState): Step {
+function stay(state: ServiceState): Transition {
   return { state, effects: [] };
 }
 
@@ -164,7 +168,7 @@ function worse(state: ServiceState, result: Result): ServiceState {
   return state.result === "success" ? { ...state, result } : state;
 }
 
-function begin(state: ServiceState, at: number, definition: ServiceDefinition): Step {
+function begin(state: ServiceState, at: number, definition: ServiceDefinition): Transition {
   const { startLimitIntervalSec: interval, startLimitBurst: burst } = definition;
   const starts = interval > 0 ? state.starts.filter((start) => start > at - interval * 1000) : [];
   if (interval > 0 && starts.length >= burst) {
@@ -183,7 +187,7 @@ function begin(state: ServiceState, at: number, definition: ServiceDefinition): 
   return go({ ...fresh, phase: "start" }, timer, { kind: "runMain" });
 }
 
-function stop(state: ServiceState, definition: ServiceDefinition): Step {
+function stop(state: ServiceState, definition: ServiceDefinition): Transition {
   if (state.phase === "auto-restart") return go({ ...state, phase: "dead", stopping: true }, noTimer());
   if (isIdle(state.phase)) return stay(state);
   const stopping = { ...state, stopping: true };
@@ -193,7 +197,7 @@ function stop(state: ServiceState, definition: ServiceDefinition): Step {
     : terminate(stopping, definition);
 }
 
-function commandsDone(state: ServiceState, outcome: Outcome, definition: ServiceDefinition): Step {
+function commandsDone(state: ServiceState, outcome: Outcome, definition: ServiceDefinition): Transition {
   const result = resultOf(outcome, { ...definition, type: "oneshot", successExitStatus: [] });
   const next = worse(state, result);
   switch (state.phase) {
@@ -212,13 +216,13 @@ function commandsDone(state: ServiceState, outcome: Outcome, definition: Service
   }
 }
 
-function started(state: ServiceState, definition: ServiceDefinition): Step {
+function started(state: ServiceState, definition: ServiceDefinition): Transition {
   if (definition.commands.ExecStartPost.length === 0) return up(state, definition);
   return go({ ...state, phase: "start-post" }, { kind: "run", list: "ExecStartPost" });
 }
 
 /** Completes a start: the service runs, or is a oneshot that has done its work, or has ended meanwhile. */
-function up(state: ServiceState, definition: ServiceDefinition): Step {
+function up(state: ServiceState, definition: ServiceDefinition): Transition {
   if (state.main === undefined) return go({ ...state, phase: "running" }, noTimer());
   if (state.result !== "success") return terminate(state, definition);
   return definition.remainAfterExit
@@ -226,7 +230,7 @@ function up(state: ServiceState, definition: ServiceDefinition): Step {
     : enterStop(state, definition);
 }
 
-function mainExited(state: ServiceState, outcome: Outcome, definition: ServiceDefinition): Step {
+function mainExited(state: ServiceState, outcome: Outcome, definition: ServiceDefinition): Transition {
   const next = worse(state, resultOf(outcome, definition));
   switch (state.phase) {
     case "start":
@@ -238,7 +242,7 @@ function mainExited(state: ServiceState, outcome: Outcome, definition: ServiceDe
   }
 }
 
-function timeout(state: ServiceState, at: number, definition: ServiceDefinition): Step {
+function timeout(state: ServiceState, at: number, definition: ServiceDefinition): Transition {
   const late = worse(state, "timeout");
   switch (state.phase) {
     case "auto-restart":
@@ -264,13 +268,13 @@ function timeout(state: ServiceState, at: number, definition: ServiceDefinition)
   }
 }
 
-function enterStop(state: ServiceState, definition: ServiceDefinition): Step {
+function enterStop(state: ServiceState, definition: ServiceDefinition): Transition {
   if (definition.commands.ExecStop.length === 0) return terminate(state, definition);
   const timer: Effect = { kind: "timer", seconds: definition.timeoutStopSec };
   return go({ ...state, phase: "stop" }, timer, { kind: "run", list: "ExecStop" });
 }
 
-function terminate(state: ServiceState, { killSignal, timeoutStopSec }: ServiceDefinition): Step {
+function terminate(state: ServiceState, { killSignal, timeoutStopSec }: ServiceDefinition): Transition {
   return go(
     { ...state, phase: "stop-sigterm" },
     { kind: "timer", seconds: timeoutStopSec },
@@ -278,13 +282,13 @@ function terminate(state: ServiceState, { killSignal, timeoutStopSec }: ServiceD
   );
 }
 
-function afterStop(state: ServiceState, definition: ServiceDefinition): Step {
+function afterStop(state: ServiceState, definition: ServiceDefinition): Transition {
   if (definition.commands.ExecStopPost.length === 0) return finish(state, definition);
   const timer: Effect = { kind: "timer", seconds: definition.timeoutStopSec };
   return go({ ...state, phase: "stop-post" }, timer, { kind: "run", list: "ExecStopPost" });
 }
 
-function finish(state: ServiceState, definition: ServiceDefinition): Step {
+function finish(state: ServiceState, definition: ServiceDefinition): Transition {
   if (restartsAfter(state, definition)) {
     return go({ ...state, phase: "auto-restart" }, { kind: "timer", seconds: definition.restartSec });
   }

@@ -87,7 +87,7 @@ export class Service {
 
   /** Runs its commands for a reload. It goes on running if they fail. */
   public async reload(): Promise<StartResult> {
-    const { code } = await this.runInTurn(this.definition.commands.ExecReload, "running");
+    const { code } = await this.runInOrder(this.definition.commands.ExecReload, "running");
     return code === 0 ? "done" : "failed";
   }
 
@@ -138,7 +138,7 @@ export class Service {
   private async runList(list: CommandList): Promise<void> {
     this.dispatch({
       kind: "commandsDone",
-      outcome: await this.runInTurn(this.definition.commands[list], this.current.phase),
+      outcome: await this.runInOrder(this.definition.commands[list], this.current.phase),
     });
   }
 
@@ -147,7 +147,7 @@ export class Service {
     if (type === "oneshot") {
       return this.dispatch({
         kind: "mainExited",
-        outcome: await this.runInTurn(commands.ExecStart, "start"),
+        outcome: await this.runInOrder(commands.ExecStart, "start"),
       });
     }
     const [first] = commands.ExecStart;
@@ -162,7 +162,7 @@ export class Service {
   }
 
   /** Runs commands one after another until one fails or the service leaves the phase. */
-  private async runInTurn(commands: readonly ExecCommand[], phase: Phase): Promise<Outcome> {
+  private async runInOrder(commands: readonly ExecCommand[], phase: Phase): Promise<Outcome> {
     // MAINPID needs its process id
     await this.main?.entered();
     for (const exec of commands) {

@@ -38,7 +38,7 @@ const FLAGS: Readonly<Record<string, "now" | "quiet" | "noBlock" | "valueOnly" |
  * @throws Error for an option the rehearsal does not know
  */
 export function parseSystemctl(args: readonly string[]): SystemctlRequest {
-  const words: string[] = [];
+  const operands: string[] = [];
   const properties: string[] = [];
   const states: string[] = [];
   const flags = { now: false, quiet: false, noBlock: false, valueOnly: false, ignored: false };
@@ -48,14 +48,14 @@ export function parseSystemctl(args: readonly string[]): SystemctlRequest {
     const [, option = arg, inline] = /^(--[a-z-]+)=(.*)$/.exec(arg) ?? /^(-[pn])(.+)$/.exec(arg) ?? [];
     const flag = FLAGS[arg];
     const value = () => inline ?? required(option, rest.shift());
-    if (!arg.startsWith("-")) words.push(arg);
+    if (!arg.startsWith("-")) operands.push(arg);
     else if (flag) flags[flag] = true;
     else if (option === "-p" || option === "--property") properties.push(...value().split(","));
     else if (option === "--state") states.push(...value().split(","));
     else if (option === "-n" || option === "--lines") lines = Number(value());
     else throw new Error(`the rehearsal's systemctl does not know option ${JSON.stringify(arg)}`);
   }
-  const [verb, ...units] = words;
+  const [verb, ...units] = operands;
   if (verb === undefined) throw new Error("the rehearsal's systemctl needs a verb, got none");
   return { verb, units, properties, states, lines, ...flags };
 }

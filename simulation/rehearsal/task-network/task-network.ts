@@ -50,7 +50,7 @@ export class TaskNetwork {
     response.setHeader("Connection", "close").end(JSON.stringify(report));
   });
   private bridge?: Promise<string>;
-  private turn = 0;
+  private nextIndex = 0;
 
   constructor(
     private readonly options: NetworkOptions,
@@ -88,7 +88,7 @@ export class TaskNetwork {
     // the upper quarter is for bridges
     const count = (this.range.size * 3) / 4 - 1;
     while (this.taken.size < count) {
-      const address = formatAddress(this.range.first + 1 + (this.turn++ % count));
+      const address = formatAddress(this.range.first + 1 + (this.nextIndex++ % count));
       if (this.taken.has(address)) continue;
       this.taken.add(address);
       return address;

@@ -7,7 +7,7 @@ import { type Block, blocksOf, type Template } from "../../../client/stacks/temp
 const SERVER = "simulated-aws.test";
 
 /** Arguments of the provider that a stack keeps. All others may name an account, a role or a server. */
-const KEPT = ["alias", "region", "default_tags", "ignore_tags", "tag_policy_compliance"];
+const PRESERVED = ["alias", "region", "default_tags", "ignore_tags", "tag_policy_compliance"];
 
 /** Region for providers without one. */
 export function usualRegion({ AWS_REGION, AWS_DEFAULT_REGION } = process.env): string {
@@ -64,7 +64,7 @@ export function useLoopbackAws(stack: Template): unknown[] {
   const providers = blocksOf(stack.provider?.aws);
   if (providers.length === 0) return [];
   const changed = providers.map((one) => ({
-    ...Object.fromEntries(Object.entries(one).filter(([name]) => KEPT.includes(name))),
+    ...Object.fromEntries(Object.entries(one).filter(([name]) => PRESERVED.includes(name))),
     s3_use_path_style: true,
   }));
   stack.provider = { ...stack.provider, aws: changed };

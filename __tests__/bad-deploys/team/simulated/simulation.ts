@@ -5,7 +5,7 @@ import { basename, join } from "node:path";
 import * as cdktf from "cdktf";
 import * as library from "../../../../lib";
 import { BEGIN_LINE } from "../../../../machines/protocol/ssh-sessions";
-import { stepIn } from "../../../../lib/contracts/provisioner-format";
+import { provisionerIn } from "../../../../lib/contracts/provisioner-format";
 import { textOrEmpty } from "../../../../lib/contracts/text-file";
 import type { Machine as SshMachine } from "../../../../client/cluster/ssh/machine";
 import { Machine } from "../../../launcher/simulation/world/machine";
@@ -42,10 +42,10 @@ const SKIPPED_STEPS =
 /** They leave out the logins, and the copy of the state on the masters. */
 const PATCHES: Patches = {
   "client/cluster/ssh/login-shell.ts": () => ({ readableLine: String, outputLine: String }),
-  "client/cluster/ssh/ssh-args.ts": () => ({ sshArgs: () => [HOST], stepArgs: () => [HOST] }),
+  "client/cluster/ssh/ssh-args.ts": () => ({ sshArgs: () => [HOST], provisionerSshArgs: () => [HOST] }),
   "client/cluster/ssh/run-sharing.ts": () => ({
-    Seat: { take: () => undefined },
-    lentConnection: () => undefined,
+    ProvisionerSlot: { take: () => undefined },
+    commandConnection: () => undefined,
   }),
   "client/cluster/state-copy/declared-clusters.ts": () => ({ declaredClusters: () => [] }),
   "client/cluster/provisioners/connect.ts": (modules) => ({
@@ -165,7 +165,7 @@ class Simulation implements Ground, Outside {
     const variables = Object.fromEntries(
       Object.entries(environment ?? {}).map(([name, value]) => [name, `${value as string}`]),
     );
-    const step = stepIn(variables, "template");
+    const step = provisionerIn(variables, "template");
     for (const line of step?.name === "on-node" ? step.input.after : inline)
       await this.server.provision(line);
     if (step?.name === "remove-volume" && step.input.fate === "delete")

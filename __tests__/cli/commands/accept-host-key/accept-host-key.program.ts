@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Server } from "ssh2";
 import { outputOf } from "../../../../simulation/project/command-run";
-import { accessTo, environmentFor, stepBundle } from "../../../client/cluster/provisioners/support";
+import { accessTo, environmentFor, provisionerBundle } from "../../../client/cluster/provisioners/support";
 
 const ROOT = join(__dirname, "../../../..");
 
@@ -36,7 +36,7 @@ describe("accept-host-key, with the real ssh and no deployed cluster", () => {
       timeoutSec: "0",
       bastion: via,
     });
-    return run([process.execPath, stepBundle()], environmentFor("check-host-keys", { access }));
+    return run([process.execPath, provisionerBundle()], environmentFor("check-host-keys", { access }));
   }
 
   /** A server on which every command succeeds, and which forwards connections to the host. */

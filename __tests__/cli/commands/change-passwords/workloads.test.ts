@@ -2,7 +2,7 @@ import type { DeployedCluster } from "../../../../client/cluster/deployed-cluste
 import { LauncherError } from "../../../../client/cluster/launcher/session";
 import { NotDeployed } from "../../../../client/cluster/not-deployed";
 import { missingProgram, onHost } from "../../../../client/cluster/ssh/run";
-import { askWorkloads, type Workloads } from "../../../../cli/commands/change-passwords/workloads";
+import { fetchWorkloads, type Workloads } from "../../../../cli/commands/change-passwords/workloads";
 import { answerRequests } from "../../../support/fake-launcher";
 
 jest.mock("../../../../client/cluster/launcher/sessions");
@@ -30,7 +30,7 @@ function ask(
   });
   jest.mocked(onHost).mockResolvedValue({ host: "", status: 127, stdout: "", stderr: "" });
   jest.mocked(missingProgram).mockReturnValue(new NotDeployed());
-  return askWorkloads({ masters: Object.keys(masters), agents: [] } as unknown as DeployedCluster);
+  return fetchWorkloads({ masters: Object.keys(masters), agents: [] } as unknown as DeployedCluster);
 }
 
 describe("the services and jobs that change-passwords stops", () => {

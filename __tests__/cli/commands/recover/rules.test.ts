@@ -12,13 +12,13 @@ import { sourceOf } from "../../../../cli/commands/recover/sources";
 import { explain } from "../../../../cli/deploy/failure";
 import { TerraformFailure } from "../../../../client/terraform/run-terraform";
 import { EXIT_CODES } from "../../../../machines/protocol/exit-codes";
-import { eventOutput, type StepEvent } from "../../../../machines/protocol/provisioner-events";
+import { eventOutput, type ProvisionerEvent } from "../../../../machines/protocol/provisioner-events";
 import { dependenciesOf, withNeeds } from "../../../../cli/deploy/part/dependencies";
 import { clusterOf } from "../../../../client/cluster/deployed-cluster";
-import type { HostAnswer } from "../../../../client/cluster/machines/host-kinds";
+import type { HostKindResult } from "../../../../client/cluster/machines/host-kinds";
 import { volumeNamed } from "../../../../client/cluster/volumes/deployed-volumes";
 import { volumeRemarks } from "../../../../client/cluster/volumes/volume-states";
-import { allResourcesOf, allStepsOf, type Template } from "../../../../client/stacks/template";
+import { allResourcesOf, allLocalProvisionersOf, type Template } from "../../../../client/stacks/template";
 import type { StateResource } from "../../../../client/terraform/plan";
 import {
   HostCluster,
@@ -112,7 +112,7 @@ function decide(
   hasLauncher = true,
 ) {
   const { cluster, folder } = now;
-  const answers = [...new Set([...cluster.masters, ...cluster.agents])].map((host): HostAnswer =>
+  const answers = [...new Set([...cluster.masters, ...cluster.agents])].map((host): HostKindResult =>
     blank.includes(host)
       ? { host, kind: "blank", detail: "" }
       : { host, kind: "node", detail: "", hasLauncher },
@@ -279,7 +279,7 @@ test("only a cluster that the program creates on its own hosts can be chosen", (
 
 test("a deploy that meets a lost volume or host names recover", () => {
   const failed = { ...ALONE, again: "deploy db", command: "deploy", hasSeveralClusters: false };
-  const advice = (status: number, event: StepEvent = {}) => {
+  const advice = (status: number, event: ProvisionerEvent = {}) => {
     const output = ["a.b: Creating...", `a.b (local-exec): ${eventOutput(event, true).trim()}`];
     const errors = ["", "Error: remote-exec provisioner error", "", "  with a.b,", ""];
     errors.push(`error executing "/tmp/1.sh": Process exited with status ${status}`);
@@ -299,7 +299,7 @@ test.each(["no-answer", "unknown", "no-data"])("status names recover for a volum
 });
 
 test("each step of a destroy knows the hosts that are gone", () => {
-  const accesses = allStepsOf(program([A], [A], { gone: [B] }).template).flatMap(({ input }) =>
+  const accesses = allLocalProvisionersOf(program([A], [A], { gone: [B] }).template).flatMap(({ input }) =>
     "access" in input && input.access && "stored" in input.access ? [input.access] : [],
   );
 

@@ -3,7 +3,7 @@ import { buffer } from "node:stream/consumers";
 import type { ReplicaStatus } from "../../../../client/cluster/replicas";
 import { ContainerCommand } from "../../../../cli/command-line/container-command";
 import { chosenReplicas } from "../../../../cli/commands/exec/chosen-replicas";
-import { entrypointWords } from "../../../../cli/commands/run/entrypoint-words";
+import { entrypointArguments } from "../../../../cli/commands/run/entrypoint-arguments";
 import { StartLines } from "../../../../cli/commands/run/start-lines";
 
 function parse(line: string): ContainerCommand {
@@ -42,8 +42,8 @@ describe("the command line of exec and run", () => {
   });
 
   it("splits an entrypoint as a shell does", () => {
-    expect(entrypointWords(` sh  -c 'a $b'"\\"c" d\\ e '' `)).toEqual(["sh", "-c", 'a $b"c', "d e", ""]);
-    expect(["", "a 'b"].map(entrypointWords)).toEqual([[], undefined]);
+    expect(entrypointArguments(` sh  -c 'a $b'"\\"c" d\\ e '' `)).toEqual(["sh", "-c", 'a $b"c', "d e", ""]);
+    expect(["", "a 'b"].map(entrypointArguments)).toEqual([[], undefined]);
   });
 
   it("chooses a replica by its short name or its index", () => {

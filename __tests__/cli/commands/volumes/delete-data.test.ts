@@ -1,5 +1,5 @@
-import { deleteData } from "../../../../cli/commands/volumes/ask-cluster";
-import type { Judged } from "../../../../cli/commands/volumes/verdicts";
+import { deleteData } from "../../../../cli/commands/volumes/query-cluster";
+import type { Evaluated } from "../../../../cli/commands/volumes/evaluate-use";
 import type { DeployedCluster } from "../../../../client/cluster/deployed-cluster";
 import { onHost } from "../../../../client/cluster/ssh/run";
 import { answerRequests } from "../../../support/fake-launcher";
@@ -9,7 +9,7 @@ jest.mock("../../../../client/cluster/ssh/run");
 jest.mock("../../../../client/stacks/stack-files", () => ({ readProject: () => new Map() }));
 jest.mock("../../../../cli/commands/cp/program", () => ({ agentProgramFile: () => __filename }));
 jest.mock("../../../../client/cluster/volumes/volume-lock", () => ({
-  holdingVolume: (_cluster: unknown, _volume: unknown, _operation: unknown, work: () => unknown) => work(),
+  withVolumeLock: (_cluster: unknown, _volume: unknown, _operation: unknown, work: () => unknown) => work(),
 }));
 
 const [name, path] = ["blog/old\u001b[2J", "/volumes/blog/data/old\u001b[2J"];
@@ -19,7 +19,7 @@ it.each([
   ["the agent", "/volumes/blog/data/new"],
 ])("names a folder as plain text when its deletion is refused by %s", async (_, mounted) => {
   const cluster = { name: "home", masters: ["m1"], agents: ["a1"] } as unknown as DeployedCluster;
-  const data = { name, path, kind: "folder", home: "/volumes/blog", host: "a1" } as Judged;
+  const data = { name, path, kind: "folder", home: "/volumes/blog", host: "a1" } as Evaluated;
   answerRequests(() => ({ uses: [{ name: "db", purpose: "mount", path: mounted }], damaged: [] }));
   jest.mocked(onHost).mockResolvedValue({ host: "a1", status: 1, stdout: "", stderr: `${name} has changed` });
 

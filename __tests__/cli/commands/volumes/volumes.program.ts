@@ -5,14 +5,14 @@ import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { listLines, ofEnvironment, toDelete } from "../../../../cli/commands/volumes";
-import { deleteData, takeInventory } from "../../../../cli/commands/volumes/ask-cluster";
+import { deleteData, takeInventory } from "../../../../cli/commands/volumes/query-cluster";
 import type { DeployedCluster } from "../../../../client/cluster/deployed-cluster";
 import { LauncherError } from "../../../../client/cluster/launcher/session";
 import { onHost } from "../../../../client/cluster/ssh/run";
 import { readProject } from "../../../../client/stacks/stack-files";
 import { RECORD_KEY, recordText } from "../../../../lib/contracts/data-losses";
 import type { TaskInfo } from "../../../../lib/contracts/definition-format";
-import { answer } from "../../../../machines/agent/stored-data/system/answer";
+import { respond } from "../../../../machines/agent/stored-data/system/respond";
 import { definitionOf, jobRecord } from "../../../launcher/support/mesos-state";
 import { TestHost } from "../../../launcher/support/test-host";
 import { answerRequests } from "../../../support/fake-launcher";
@@ -21,7 +21,7 @@ jest.mock("../../../../client/cluster/launcher/sessions");
 jest.mock("../../../../client/cluster/ssh/run");
 jest.mock("../../../../client/stacks/stack-files");
 jest.mock("../../../../client/cluster/volumes/volume-lock", () => ({
-  holdingVolume: (_cluster: unknown, _volume: unknown, _operation: unknown, work: () => unknown) => work(),
+  withVolumeLock: (_cluster: unknown, _volume: unknown, _operation: unknown, work: () => unknown) => work(),
 }));
 
 let root: string;
@@ -46,7 +46,7 @@ beforeEach(() => {
     if (host === "off") return { host, status: 255, stdout: "", stderr: "timed out" };
     const request = JSON.parse(input.toString().trimEnd().split("\n").at(-1) ?? "");
     const places = { volumes: join(root, "volumes"), held: join(root, "held", host) };
-    return { host, status: 0, stdout: JSON.stringify(answer(places, request)), stderr: "" };
+    return { host, status: 0, stdout: JSON.stringify(respond(places, request)), stderr: "" };
   });
 });
 afterEach(() => fs.rmSync(root, { recursive: true }));

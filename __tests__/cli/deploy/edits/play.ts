@@ -2,7 +2,7 @@
 import { generationAt } from "../../../../machines/protocol/generation";
 import type { Summary } from "../../../../cli/deploy/summary";
 import { agreed } from "../../../../cli/deploy/summary/declarations";
-import { clustersToAsk } from "../../../../cli/deploy/summary/masters";
+import { clustersToQuery } from "../../../../cli/deploy/summary/masters";
 import { LauncherMachine } from "../../../launcher/simulation/launcher-machine";
 import { Cluster } from "../../../launcher/simulation/mesos/cluster";
 import { Random } from "../../../launcher/simulation/world/random";
@@ -168,7 +168,7 @@ class Story {
   }
 
   private async summary(plan: TestPlan): Promise<Summary> {
-    if (clustersToAsk({ name: "", folder: "", lines: [], ...plan }).length === 0) return summaryOf(plan);
+    if (clustersToQuery({ name: "", folder: "", lines: [], ...plan }).length === 0) return summaryOf(plan);
     const lists = (await this.provisioners.askAll("declarations", {})).map(({ result }) => result);
     if (JSON.stringify(lists).includes(btoa(PASSWORD))) this.world.fail("the masters have printed a secret");
     return summaryOf({ ...plan, answers: new Map([["demo", agreed(lists)]]) });

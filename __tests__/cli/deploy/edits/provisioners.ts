@@ -2,8 +2,8 @@
 import { sharedResource } from "../../../../lib/contracts/definition-format";
 import type { VolumeRemoval } from "../../../../lib/contracts/deploy-provisioners";
 import type { ParamsOf, RequestName } from "../../../../machines/protocol/requests";
-import { type Step, stepIn } from "../../../../lib/contracts/provisioner-format";
-import type { StepInputs } from "../../../../lib/contracts/provisioner-inputs";
+import { type ProvisionerCall, provisionerIn } from "../../../../lib/contracts/provisioner-format";
+import type { ProvisionerInputs } from "../../../../lib/contracts/provisioner-inputs";
 import type { Masters } from "../../../../client/cluster/launcher/masters";
 import { WITH_LAUNCHERS } from "../../../../client/cluster/provisioners/deploy";
 import { successorOf } from "../../../../client/cluster/provisioners/deploy/removals";
@@ -12,7 +12,7 @@ import type { LauncherMachine, Outcome } from "../../../launcher/simulation/laun
 import type { Cluster } from "../../../launcher/simulation/mesos/cluster";
 import { EPOCH } from "../../../launcher/simulation/world/world";
 import { mastersAmong } from "../../../launcher/support/in-process";
-import { runStep } from "../../../launcher/support/launchers";
+import { runProvisioner } from "../../../launcher/support/launchers";
 import type { Provision } from "./deployed-stack";
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -86,13 +86,13 @@ export class Provisioners {
   }
 
   private async local({ command, environment = {} }: Block): Promise<boolean> {
-    const step = stepIn(environment as Environment, "template");
-    if (step !== undefined) return this.runStep(step);
+    const step = provisionerIn(environment as Environment, "template");
+    if (step !== undefined) return this.runProvisioner(step);
     if (String(command).startsWith("printf")) return true;
     throw new Error(`no model of ${command}`);
   }
 
-  private async runStep({ name, input }: Step): Promise<boolean> {
+  private async runProvisioner({ name, input }: ProvisionerCall): Promise<boolean> {
     if (CHECKS.includes(name) || CHECK_STEPS.test(name)) return true;
     if (name === "on-node") return this.onNode(input);
     if (name === "remove-volume") return this.removeVolume(input);
@@ -100,7 +100,7 @@ export class Provisioners {
       now: () => EPOCH + this.cluster.world.time,
       sleep: (seconds: number) => this.cluster.world.sleep(seconds),
     };
-    const run = await runStep(this.launchers, time, (launchers) => {
+    const run = await runProvisioner(this.launchers, time, (launchers) => {
       if (name in WITH_LAUNCHERS)
         return WITH_LAUNCHERS[name as keyof typeof WITH_LAUNCHERS](launchers, input as never);
       if (name !== "remove-task") throw new Error(`no model of ${name}`);
@@ -112,7 +112,7 @@ export class Provisioners {
     return run.hasSucceeded;
   }
 
-  private async onNode({ access, after }: StepInputs["on-node"]): Promise<boolean> {
+  private async onNode({ access, after }: ProvisionerInputs["on-node"]): Promise<boolean> {
     const master = this.masters[Number(access.machines[0]?.host.split(".")[3]) - 1];
     for (const line of after) await this.remote(line, master);
     return true;

@@ -1,5 +1,5 @@
 import { EXIT_CODES } from "../../../../machines/protocol/exit-codes";
-import type { StepEvent } from "../../../../machines/protocol/provisioner-events";
+import type { ProvisionerEvent } from "../../../../machines/protocol/provisioner-events";
 import { explain } from "../../../../cli/deploy/failure";
 import { TerraformFailure } from "../../../../client/terraform/run-terraform";
 import type { Template } from "../../../../client/stacks/template";
@@ -31,7 +31,7 @@ function error(summary: string, detail: string, address?: string): string {
   return `\nError: ${summary}\n\n${frame}\n    ├────────────────\n    │ var.size is 0\n\n${detail}\n`;
 }
 
-function script(address: string, ...lines: (string | StepEvent)[]): string[] {
+function script(address: string, ...lines: (string | ProvisionerEvent)[]): string[] {
   return [
     `${address}: Creating...`,
     `${address}: Provisioning with 'local-exec'...`,

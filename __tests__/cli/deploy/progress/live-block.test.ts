@@ -26,7 +26,7 @@ class Terminal {
 const agent = (number: number, state: Row["state"] = "active"): Row => ({
   name: `agent-${number}`,
   state,
-  step: "joining the cluster",
+  phase: "joining the cluster",
   began: 0,
 });
 
@@ -34,7 +34,7 @@ describe("the live block", () => {
   it("keeps messages above it, draws only changes, and ends with the cursor below it", () => {
     const terminal = new Terminal(24, 80);
     const block = new LiveBlock(terminal, () => 8);
-    const rows: Row[] = [agent(1), { name: "web", state: "waiting", step: "waiting" }];
+    const rows: Row[] = [agent(1), { name: "web", state: "waiting", phase: "waiting" }];
 
     block.tick(rows);
     block.tick(rows);

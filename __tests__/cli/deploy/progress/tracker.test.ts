@@ -1,4 +1,4 @@
-import type { StepEvent } from "../../../../machines/protocol/provisioner-events";
+import type { ProvisionerEvent } from "../../../../machines/protocol/provisioner-events";
 import type { ReplicaState } from "../../../../machines/protocol/requests/waits";
 import { WaitProgress } from "../../../../client/cluster/provisioners/deploy/wait-progress";
 import { applyLine } from "../../../../client/terraform/apply-line";
@@ -28,14 +28,14 @@ function track(actions: Record<string, string[]>, values: object = {}) {
   const hear = (address: string, ...texts: string[]) => {
     for (const line of texts.flatMap((text) => applyLine(`${address}${text}`) ?? [])) tracker.hear(line);
   };
-  const run = (address: string, ...lines: (string | StepEvent)[]) =>
+  const run = (address: string, ...lines: (string | ProvisionerEvent)[]) =>
     hear(address, ": Creating...", ...lines.map((line) => ` (local-exec): ${stepLine(line)}`));
-  const rows = () => tracker.rows.map(({ name, step }) => `${name}: ${step}`);
+  const rows = () => tracker.rows.map(({ name, phase: step }) => `${name}: ${step}`);
   return { tracker, view, clock, printed, hear, run, rows };
 }
 
 /** The events of a step that waits for two replicas. */
-function replicas(...states: [string, ReplicaState][]): StepEvent[] {
+function replicas(...states: [string, ReplicaState][]): ProvisionerEvent[] {
   const progress = new WaitProgress();
   return states.map(([replica, state]) =>
     progress.eventOf({ kind: "replica", replica, state, of: 2, text: state }),

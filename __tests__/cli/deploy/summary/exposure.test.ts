@@ -349,7 +349,7 @@ test("a way through a proxy follows the route to that proxy, also in a state of 
       new MesosTask(stack, "Proxy", { ...common, taskName: "nginx", routes: [route({ cidrs })] });
       new MesosTask(stack, "Api", { ...common, taskName: "api", ports: [3000] });
       const proxy = { upstreams: [{ task: "api", port: 3000 }], guards: {} };
-      cluster._launcher.exposure.services.set("nginx", {
+      cluster._registry.exposure.services.set("nginx", {
         proxy,
         hasRoutesFromLabels: false,
         formerRules: [],

@@ -1,4 +1,4 @@
-import { isStepType } from "../../../../client/terraform/plan";
+import { isProvisionerType } from "../../../../client/terraform/plan";
 import { changesOf } from "../../../../cli/deploy/summary/changes";
 import { TerraformVariable } from "cdktf";
 
@@ -100,7 +100,7 @@ describe("on AWS", () => {
         .flatMap(({ address, metadata }) => (metadata.isGuard ? [] : address))
         .sort(),
     );
-    for (const { type } of others.filter((one) => !isStepType(one.type)))
+    for (const { type } of others.filter((one) => !isProvisionerType(one.type)))
       expect(textOf(plan)).toContain(`destroy  ${type} `);
     expect(warnings).toEqual([]);
   });

@@ -12,7 +12,7 @@ import { TaskFile } from "../../../../lib/task/properties/task-file";
 import { TaskSecret } from "../../../../lib/task/properties/task-secret";
 import { UpdateStrategy } from "../../../../lib/task/properties/update-strategy";
 import { agreed } from "../../../../cli/deploy/summary/declarations";
-import { clustersToAsk } from "../../../../cli/deploy/summary/masters";
+import { clustersToQuery } from "../../../../cli/deploy/summary/masters";
 import type { Template } from "../../../../client/stacks/template";
 import type { OutputChange } from "../../../../client/terraform/plan";
 import { withKnownImages } from "../../../compose/known-images";
@@ -372,7 +372,7 @@ test("masters are asked only if tasks change, and never with forget", () => {
       template,
       plan: { ...plan, output_changes: outputs },
     };
-    return clustersToAsk(planned).length;
+    return clustersToQuery(planned).length;
   };
   const first = { before: null, after: { name: "demo" } };
   expect([asked(WEB, web({ cpus: 1 })), asked(WEB, EMPTY), asked(undefined, WEB, first)]).toEqual([1, 1, 1]);
@@ -389,7 +389,7 @@ test("a plan asks other masters than those in the state only if they have their 
   const asked = (installed: string) => {
     const { plan, template } = planOf(stackOf(installed, 1), stackOf("new", 2));
     const outputs = { mesos_cluster_demo_01234567: { actions: ["update"], before, after } };
-    return clustersToAsk({
+    return clustersToQuery({
       name: "test",
       folder: ".",
       lines: [],

@@ -2,7 +2,7 @@
 import { type TerraformStack, Testing } from "cdktf";
 
 import { summarize, type Summary, summaryLines } from "../../../../cli/deploy/summary";
-import type { Answers } from "../../../../cli/deploy/summary/declarations";
+import type { DeclarationsByCluster } from "../../../../cli/deploy/summary/declarations";
 import { allResourcesOf, type Block, blocksOf, type Template } from "../../../../client/stacks/template";
 import type { Plan, ResourceChange, Values } from "../../../../client/terraform/plan";
 import { testStack } from "../../../support/stacks";
@@ -22,7 +22,7 @@ export interface TestPlan {
   readonly plan: Plan;
   readonly template: Template;
   /** The answers of the masters, if they were asked. */
-  readonly answers?: Answers;
+  readonly answers?: DeclarationsByCluster;
 }
 
 /** The values of the resources that exist, by their addresses. */

@@ -3,8 +3,13 @@ import type { Command } from "../../../../machines/launcher/commands/command";
 import { routesFile } from "../../../../machines/launcher/routes/service-routes";
 import type { TaskSpec } from "../../../../lib/contracts/task-spec";
 import { type Change, changesOf } from "../../../../cli/deploy/summary/changes";
-import { agreed, type Answers } from "../../../../cli/deploy/summary/declarations";
-import { provisionersIn, stepInput, stepsIn, type Template } from "../../../../client/stacks/template";
+import { agreed, type DeclarationsByCluster } from "../../../../cli/deploy/summary/declarations";
+import {
+  provisionersIn,
+  provisionerInput,
+  localProvisionersIn,
+  type Template,
+} from "../../../../client/stacks/template";
 import { TestHost } from "../../../launcher/support/test-host";
 import { evaluated, planOf, type PlanOptions } from "./plans";
 import { asDeploy } from "../../../launcher/support/as-deploy";
@@ -22,11 +27,11 @@ export class TestMaster extends TestHost {
     // It fails only at its last step, in which Mesos must serve the rules.
     await master.command("amend-services", "/up/amendments");
     for (const change of changes) {
-      const step = stepsIn(change.block).at(-1);
+      const step = localProvisionersIn(change.block).at(-1);
       if (step?.name !== "install-service" && step?.name !== "install-job") continue;
       const { name, spec, secretFiles } = step.input;
       const files = secretFiles.map(([key]) => [JSON.parse(key) as string, ""]);
-      const held = Object.entries(stepInput(change.block, "stage-secrets")?.secrets ?? {});
+      const held = Object.entries(provisionerInput(change.block, "stage-secrets")?.secrets ?? {});
       const upload = {
         // Only a router can check routes.
         spec: { ...(JSON.parse(spec.join("")) as TaskSpec), routing: undefined, autoscaling: undefined },
@@ -47,7 +52,7 @@ export class TestMaster extends TestHost {
     this.files.put(routesFile(this, name), `${name} ${JSON.stringify(routes)}\n`);
   }
 
-  public async answers(): Promise<Answers> {
+  public async answers(): Promise<DeclarationsByCluster> {
     return new Map([["demo", agreed([(await this.request("declarations", {})).result])]]);
   }
 }

@@ -1,11 +1,11 @@
-import { placeOf } from "../../../../cli/commands/upload";
+import { uploadLocation } from "../../../../cli/commands/upload";
 import { summarize, summaryLines } from "../../../../cli/deploy/summary";
-import type { AskedUpload } from "../../../../cli/deploy/summary/uploads";
+import type { QueriedUpload } from "../../../../cli/deploy/summary/uploads";
 
 const ADDRESS = "null_resource.Upload";
 
 describe("the plan of an upload", () => {
-  it.each<[string, AskedUpload["answer"], RegExp]>([
+  it.each<[string, QueriedUpload["answer"], RegExp]>([
     ["create", "new", /^s:\n +Files +upload +.\/app +3 files$/],
     ["create", "unanswered", /at most 3 files\n +Note +the agent with .\/app did not answer/],
     ["create", { changes: "1 new file", conflicts: [] }, /upload +.\/app +1 new file$/],
@@ -36,9 +36,11 @@ describe("the plan of an upload", () => {
     });
     const [blog, shop] = [upload("blog"), upload("shop")];
 
-    expect(placeOf("./app/a b", [blog]).inVolume).toBe("folders/app/a b");
-    expect(placeOf("/shop/app/", [blog, shop])).toEqual({ upload: shop, inVolume: "folders/app" });
+    expect(uploadLocation("./app/a b", [blog]).inVolume).toBe("folders/app/a b");
+    expect(uploadLocation("/shop/app/", [blog, shop])).toEqual({ upload: shop, inVolume: "folders/app" });
     for (const path of ["./app/a", "/shop/apple"])
-      expect(() => placeOf(path, [blog, shop])).toThrow("--overwrite must be a path in exactly one of");
+      expect(() => uploadLocation(path, [blog, shop])).toThrow(
+        "--overwrite must be a path in exactly one of",
+      );
   });
 });

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 
-import { isTooMuch, masterLosses, readPlan, refusal } from "../../../../cli/inspect/plan-guard";
+import { isTooMuch, masterLosses, readPlan, masterLossRefusal } from "../../../../cli/inspect/plan-guard";
 import type { Plan, ResourceChange } from "../../../../client/terraform/plan";
 
 const COMMAND = join(__dirname, "../../../../tools/bin/cdktf-mesos-tools.js");
@@ -60,7 +60,7 @@ function plan(
 }
 
 function refusals(of: Plan): string[] {
-  return masterLosses(of).filter(isTooMuch).flatMap(refusal);
+  return masterLosses(of).filter(isTooMuch).flatMap(masterLossRefusal);
 }
 
 describe("a plan", () => {

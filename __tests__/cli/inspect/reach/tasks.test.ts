@@ -15,7 +15,7 @@ import {
 } from "../../../../lib";
 import { type Cluster, clustersOf, readStacks } from "../../../../cli/inspect/clusters";
 import { drawStacks, mermaidChart } from "../../../../cli/inspect/draw";
-import { answersOf, clustersWith, taskLines } from "../../../../cli/inspect/reach";
+import { resultsFromTask, clustersWith, taskLines } from "../../../../cli/inspect/reach";
 import { importedCluster } from "../../../support/stacks";
 
 const COMMAND = join(__dirname, "../../../../tools/bin/cdktf-mesos-tools.js");
@@ -100,7 +100,7 @@ describe("the list of tasks", () => {
 
 describe("the answer", () => {
   const ask = (from: string, name: string, port?: number) =>
-    answersOf(cluster, from, { name, port, protocol: "tcp" }).flatMap(({ lines }) => lines);
+    resultsFromTask(cluster, from, { name, port, protocol: "tcp" }).flatMap(({ lines }) => lines);
 
   it("has each port of the task, with the link to add", () => {
     expect(ask("web", "db")).toEqual([

@@ -1,6 +1,6 @@
 import { TerraformStack, TerraformVariable } from "cdktf";
 import { type Cluster, clustersOf } from "../../../../cli/inspect/clusters";
-import { answersFromOutside, reachPage, wayLines } from "../../../../cli/inspect/reach";
+import { resultsFromOutside, reachPage, wayLines } from "../../../../cli/inspect/reach";
 import type { Template } from "../../../../client/stacks/template";
 import { HostCluster, MesosCluster, MesosTask } from "../../../../lib";
 import { testApp } from "../../../support/stacks";
@@ -75,7 +75,7 @@ it("has no empty diagram in the page of own hosts", () => {
 });
 
 it("says where a published port leads, if the question names that port", () => {
-  expect(answersFromOutside(cluster, { name: "web", port: 2525, protocol: "tcp" })[0]?.lines[1]).toBe(
+  expect(resultsFromOutside(cluster, { name: "web", port: 2525, protocol: "tcp" })[0]?.lines[1]).toBe(
     `  web: published port tcp 2525 to its port 25: open to ${OFFICE}; ask for it with --to web:25`,
   );
 });
@@ -86,5 +86,5 @@ it.each([
   ["tool", 9000, "allowed"],
   ["tool", 9001, "dropped"],
 ])("a connection from outside to %s:%i is %s", (name, port, outcome) => {
-  expect(answersFromOutside(cluster, { name, port, protocol: "tcp" })).toMatchObject([{ outcome }]);
+  expect(resultsFromOutside(cluster, { name, port, protocol: "tcp" })).toMatchObject([{ outcome }]);
 });

@@ -1,6 +1,6 @@
 import { onEach } from "../../../../client/cluster/ssh/run";
 import type { DeployedCluster } from "../../../../client/cluster/deployed-cluster";
-import { holdReboots, rebootRemarks } from "../../../../client/cluster/machines/night-reboots";
+import { suspendReboots, rebootRemarks } from "../../../../client/cluster/machines/night-reboots";
 
 jest.mock("../../../../client/cluster/ssh/run");
 jest.mock("node:timers/promises");
@@ -29,14 +29,14 @@ describe("the reboots at night", () => {
   it("make renew wait while a machine has its turn", async () => {
     const say = jest.fn();
     for (const status of [3, 3, 0]) answer(status);
-    await holdReboots(ON, say);
+    await suspendReboots(ON, say);
 
     expect(onEach).toHaveBeenCalledTimes(3);
     expect(say).toHaveBeenCalledTimes(1);
   });
 
   it("cost no login if they are off", async () => {
-    await holdReboots(OFF, jest.fn());
+    await suspendReboots(OFF, jest.fn());
 
     expect(await rebootRemarks(OFF)).toEqual([]);
     expect(onEach).not.toHaveBeenCalled();

@@ -3,7 +3,7 @@ import { makeKeyPair } from "../../../../simulation/aws/account/key-pair";
 import { Sandbox } from "../../../rootfs/sandbox";
 import { servesApi } from "../../../support/fake-launcher";
 import { BEGINS } from "../../../support/login-shells";
-import { accessTo, environmentFor, stepBundle } from "./support";
+import { accessTo, environmentFor, provisionerBundle } from "./support";
 
 const OPEN = ["UID=1000", "HOME=/app", "a.b=c", "EMPTY="].map((one) => `--build-arg=${one}`);
 
@@ -31,7 +31,7 @@ function terraform(verb: string, ...lists: string[][]) {
     const variables = Object.entries(environmentFor("try-builds", input)).map(
       ([name, value]) => `${name}='${value}'`,
     );
-    return `${variables.join(" ")} TERRAFORM_PID=$$ '${process.execPath}' '${stepBundle()}' & pids+=($!)`;
+    return `${variables.join(" ")} TERRAFORM_PID=$$ '${process.execPath}' '${provisionerBundle()}' & pids+=($!)`;
   });
   const script = [
     "cd",

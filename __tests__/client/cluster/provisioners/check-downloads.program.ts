@@ -3,15 +3,15 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import type { ArtifactRoute } from "../../../../lib/contracts/artifact-route";
 import { EXIT_CODES } from "../../../../machines/protocol/exit-codes";
-import type { StepInputs } from "../../../../lib/contracts/provisioner-inputs";
+import type { ProvisionerInputs } from "../../../../lib/contracts/provisioner-inputs";
 import { RegistryServer } from "../../../rootfs/registry-server";
 import { temporaryDirectory } from "../../../simulation/rehearsal/support";
 import { freePort } from "../../../support/free-port";
 import { runProgram } from "../../../support/terraform";
 import { FileServer } from "../artifacts/file-server";
-import { environmentFor, stepBundle } from "./support";
+import { environmentFor, provisionerBundle } from "./support";
 
-type Input = StepInputs["check-downloads"];
+type Input = ProvisionerInputs["check-downloads"];
 
 const REFUSED = EXIT_CODES.missingDownload;
 
@@ -40,7 +40,7 @@ afterAll(() => Promise.all([...servers.map((one) => one.close()), remove()]));
 
 function run(routes: Input["routes"], more: Partial<Input> = {}, env: NodeJS.ProcessEnv = {}) {
   const input = { path: "shop/Mesos", isNew: true, routes, codenames: ["trixie", "noble"], ...more };
-  return runProgram(process.execPath, [stepBundle()], {
+  return runProgram(process.execPath, [provisionerBundle()], {
     env: { PATH: process.env.PATH, HOME: directory, ...environmentFor("check-downloads", input), ...env },
   });
 }

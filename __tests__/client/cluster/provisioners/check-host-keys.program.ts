@@ -4,7 +4,7 @@ import type { DeclaredAccess, MachineAccess } from "../../../../lib/contracts/pr
 import { makeKeyPair } from "../../../../simulation/aws/account/key-pair";
 import { BEGINS } from "../../../support/login-shells";
 import { Sandbox } from "../../../rootfs/sandbox";
-import { accessTo, runStep } from "./support";
+import { accessTo, runProvisioner } from "./support";
 
 const PAIR = makeKeyPair("");
 const RECORDS = ".cdktf-mesos/known_hosts.d";
@@ -30,7 +30,7 @@ describe("check-host-keys", () => {
     machines: (string | MachineAccess)[] = ["203.0.113.5/i-1"],
     more: Partial<DeclaredAccess> = {},
     env = {},
-  ) => runStep(sandbox, "check-host-keys", { access: accessTo("~/key", machines, more) }, env);
+  ) => runProvisioner(sandbox, "check-host-keys", { access: accessTo("~/key", machines, more) }, env);
   const record = (name = "i-1") => readFileSync(sandbox.path(`${RECORDS}/${name}`), "utf8");
 
   /** A machine that tells these keys to who has logged in. */

@@ -1,6 +1,6 @@
 /** The step that checks the data before the tasks change, with the manifests of a real launcher. */
 import { readFileSync } from "node:fs";
-import type { AskAll } from "../../../../client/cluster/data-guard";
+import type { QueryAll } from "../../../../client/cluster/data-guard";
 import { LauncherError } from "../../../../client/cluster/launcher/session";
 import { withLaunchers } from "../../../../client/cluster/provisioners/deploy/connection";
 import { checkManifest } from "../../../../client/cluster/provisioners/deploy/manifest";
@@ -32,7 +32,7 @@ const db = (folder: string): ServiceData => ({
 let master: TestHost;
 beforeEach(() => (master = new TestHost()));
 
-const ask: AskAll = async (request, params) => [await master.on("master", request, params)];
+const ask: QueryAll = async (request, params) => [await master.on("master", request, params)];
 
 /** Runs the step in a plain apply with an empty state. */
 function apply(service: ServiceData, all = ask): Promise<void> {

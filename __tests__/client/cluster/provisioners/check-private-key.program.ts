@@ -6,7 +6,7 @@ import { makeKeyPair } from "../../../../simulation/aws/account/key-pair";
 import { fromConda } from "../../../support/conda";
 import { KEY_FORMS, makeKeys } from "../../../support/key-forms";
 import { Sandbox } from "../../../rootfs/sandbox";
-import { environmentFor, runStep, stepBundle } from "./support";
+import { environmentFor, runProvisioner, provisionerBundle } from "./support";
 
 const KEYS = makeKeys();
 const KEY = KEYS["Ed25519, OpenSSH"] as string;
@@ -26,7 +26,7 @@ describe("check-private-key", () => {
     return path;
   }
 
-  const check = (file: string, env = {}) => runStep(sandbox, "check-private-key", { file }, env);
+  const check = (file: string, env = {}) => runProvisioner(sandbox, "check-private-key", { file }, env);
 
   test.each(Object.entries(KEYS))("accepts a key as programs write it: %s", async (_kind, text) => {
     expect(await check(key("demo", 0o600, text))).toEqual({ code: 0, stdout: "", stderr: "" });
@@ -140,7 +140,7 @@ describe("check-private-key", () => {
 
       expect([code, stderr]).toEqual([1, expect.stringContaining("is not in your ssh-agent")]);
       expect(
-        spawnSync("bash", ["-c", script, process.execPath, stepBundle()], { env, encoding: "utf8" }),
+        spawnSync("bash", ["-c", script, process.execPath, provisionerBundle()], { env, encoding: "utf8" }),
       ).toMatchObject({
         status: 0,
       });

@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import type { StoredAccess } from "../../../../lib/contracts/provisioner-access";
 import { makeKeyPair } from "../../../../simulation/aws/account/key-pair";
 import { Sandbox } from "../../../rootfs/sandbox";
-import { runStep } from "./support";
+import { runProvisioner } from "./support";
 
 const [KEY, OLD, NEW] = [makeKeyPair(""), makeKeyPair(""), makeKeyPair("")];
 const RECORDS = ".cdktf-mesos/known_hosts.d";
@@ -36,7 +36,7 @@ describe("clean-host", () => {
     const key_file = sandbox.write("key", KEY.private, 0o600);
     const stored = { hosts: list, user: "me", port: "22", key_file, bastion: "", bastion_port: "22" };
     const access = { stored, hosts, gone: gone.split(" ") };
-    return runStep(sandbox, "clean-host", { access, root: sandbox.path("node"), clusters });
+    return runProvisioner(sandbox, "clean-host", { access, root: sandbox.path("node"), clusters });
   }
   const isRecorded = () => existsSync(sandbox.path(`${RECORDS}/192.168.1.12`));
 

@@ -2,10 +2,10 @@ import { spawnSync } from "node:child_process";
 import { AGAIN, endingOf } from "../../../../client/cluster/provisioners/ending";
 import { INSTEAD } from "../../../../lib/contracts/condition-marks";
 import { EVENTS_VARIABLE } from "../../../../machines/protocol/provisioner-events";
-import { localStep } from "../../../../lib/ssh/provisioner";
+import { localProvisioner } from "../../../../lib/ssh/provisioner";
 import { temporaryDirectory } from "../../../simulation/rehearsal/support";
 import { testStack } from "../../../support/stacks";
-import { stepBundle } from "./support";
+import { provisionerBundle } from "./support";
 
 const home = temporaryDirectory();
 afterAll(home.remove);
@@ -30,8 +30,12 @@ test("a refusal that ends with another command gets no more lines", () => {
 
 test("a provisioner has a short command, and prints the ending unless our command runs it", () => {
   const input = { file: "/missing/key", others: [] };
-  const { interpreter = [], command, environment } = localStep(testStack(), "check-private-key", input);
-  const [shell = "", ...args] = [...interpreter.slice(0, -1), stepBundle(), command];
+  const {
+    interpreter = [],
+    command,
+    environment,
+  } = localProvisioner(testStack(), "check-private-key", input);
+  const [shell = "", ...args] = [...interpreter.slice(0, -1), provisionerBundle(), command];
   const run = (more = {}) =>
     spawnSync(shell, args, {
       env: { PATH: process.env.PATH, HOME: home.directory, ...environment, ...more },

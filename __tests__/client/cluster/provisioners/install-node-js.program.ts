@@ -8,10 +8,10 @@ import {
   NODE_JS_CHECKSUM,
   NODE_JS_FOLDER,
 } from "../../../../lib/contracts/file-paths";
-import type { StepInputs } from "../../../../lib/contracts/provisioner-inputs";
+import type { ProvisionerInputs } from "../../../../lib/contracts/provisioner-inputs";
 import { makeKeyPair } from "../../../../simulation/aws/account/key-pair";
 import { Sandbox } from "../../../rootfs/sandbox";
-import { accessTo, runStep } from "./support";
+import { accessTo, runProvisioner } from "./support";
 
 const HOST = "192.168.1.12";
 const [KEY, HOST_KEY] = [makeKeyPair(""), makeKeyPair("")];
@@ -47,10 +47,10 @@ function release(version: string) {
 
 function install(
   sources: { url: string; sha256: string }[],
-  more: Partial<StepInputs["install-node-js"]> = {},
+  more: Partial<ProvisionerInputs["install-node-js"]> = {},
 ) {
   const access = accessTo(box.write("key", KEY.private, 0o600), [HOST]);
-  return runStep(box, "install-node-js", { access, downloads: { x86_64: sources }, ...more });
+  return runProvisioner(box, "install-node-js", { access, downloads: { x86_64: sources }, ...more });
 }
 
 const version = () => execFileSync(box.path(NODE_JS), { encoding: "utf8" }).trim();

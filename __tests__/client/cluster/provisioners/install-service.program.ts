@@ -4,12 +4,12 @@ import type { Socket } from "node:net";
 import type { Connection } from "ssh2";
 import { PINS_VARIABLE } from "../../../../lib/contracts/deploy-provisioners";
 import { eventIn, EVENTS_VARIABLE } from "../../../../machines/protocol/provisioner-events";
-import type { StepInputs } from "../../../../lib/contracts/provisioner-inputs";
+import type { ProvisionerInputs } from "../../../../lib/contracts/provisioner-inputs";
 import { makeKeyPair } from "../../../../simulation/aws/account/key-pair";
 import { eventually, Sandbox } from "../../../rootfs/sandbox";
 import { apiScript } from "../../../support/fake-launcher";
 import { SshServer } from "./ssh-server";
-import { accessTo, runStep } from "./support";
+import { accessTo, runProvisioner } from "./support";
 
 let sandbox: Sandbox;
 let server: SshServer;
@@ -40,7 +40,7 @@ function answer(cases: string): void {
   );
 }
 
-function start(more: Partial<StepInputs["install-service"]> = {}, env: Record<string, string> = {}) {
+function start(more: Partial<ProvisionerInputs["install-service"]> = {}, env: Record<string, string> = {}) {
   const access = accessTo(sandbox.path("key"), ["127.0.0.1/i-1"], { port: server.port, timeoutSec: "60" });
   const task = {
     name: "web",
@@ -50,7 +50,7 @@ function start(more: Partial<StepInputs["install-service"]> = {}, env: Record<st
     stack: "shop",
     sources: { project: ".", folders: { web: "." } },
   };
-  return runStep(
+  return runProvisioner(
     sandbox,
     "install-service",
     { access, root: sandbox.path("there/my launcher"), ...task, limitSec: 60, ...more },

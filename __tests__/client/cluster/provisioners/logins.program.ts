@@ -3,11 +3,11 @@ import { once } from "node:events";
 import { existsSync, readdirSync, statSync } from "node:fs";
 import type { Socket } from "node:net";
 import type { Connection } from "ssh2";
-import type { StepInputs } from "../../../../lib/contracts/provisioner-inputs";
+import type { ProvisionerInputs } from "../../../../lib/contracts/provisioner-inputs";
 import { makeKeyPair } from "../../../../simulation/aws/account/key-pair";
 import { eventually, Sandbox } from "../../../rootfs/sandbox";
 import { SshServer } from "./ssh-server";
-import { accessTo, environmentFor, runStep, stepBundle } from "./support";
+import { accessTo, environmentFor, runProvisioner, provisionerBundle } from "./support";
 
 /** Runs the step for each name at once, as Terraform does; `+` waits for those before it. */
 const TERRAFORM = `failed=0; pids=()
@@ -42,12 +42,12 @@ const access = (record = "i-1", key = sandbox.path("key")) =>
 const names = (count: number) => Array.from({ length: count }, (_, number) => `web${number}`);
 const done = () => readdirSync(sandbox.path("there")).sort();
 
-function deploy(steps: string[], more: Partial<StepInputs["on-node"]> = {}, env = {}) {
+function deploy(steps: string[], more: Partial<ProvisionerInputs["on-node"]> = {}, env = {}) {
   const input = { access: access(), before: ["touch NAME"], files: [], after: [], ...more };
   const { pid, ended } = sandbox.start(sandbox.path("terraform"), steps, {
     ...environmentFor("on-node", input),
     NODE: process.execPath,
-    BUNDLE: stepBundle(),
+    BUNDLE: provisionerBundle(),
     ...env,
   });
   folders.push(`/tmp/cdktf-mesos-ssh-${process.getuid?.()}-${pid}`);
@@ -164,7 +164,7 @@ describe("on-node", () => {
 });
 
 describe("a new host that ~/.ssh/known_hosts knows", () => {
-  const check = (input = access("web")) => runStep(sandbox, "check-host-keys", { access: input });
+  const check = (input = access("web")) => runProvisioner(sandbox, "check-host-keys", { access: input });
   const know = (key: string) => sandbox.write(".ssh/known_hosts", `[127.0.0.1]:${server.port} ${key}\n`);
   const OTHER = makeKeyPair("").public;
 

@@ -2,7 +2,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { REFUSED } from "../../../../client/cluster/state-copy/keep-state";
 import { StateNotes } from "../../../../client/cluster/state-copy/notes";
-import { askMaster } from "../../../../client/cluster/provisioners/ask-master";
+import { runKeepState } from "../../../../client/cluster/provisioners/run-keep-state";
 import { markCopy } from "../../../../client/cluster/provisioners/mark-copy";
 import { temporaryDirectory } from "../../../simulation/rehearsal/support";
 
@@ -14,7 +14,7 @@ jest.mock("../../../../lib/contracts/state-copy-format", () => ({
     return `${mockFolder}/settings.json`;
   },
 }));
-jest.mock("../../../../client/cluster/provisioners/ask-master");
+jest.mock("../../../../client/cluster/provisioners/run-keep-state");
 jest.mock("../../../../client/cluster/provisioners/machines", () => ({
   machinesOf: () => ({ machines: [{}], loadKeys: () => undefined }),
 }));
@@ -26,7 +26,7 @@ function markWith(status: number): Promise<void> {
   const settings = { stack: "mesos", clusters: ["home"], stateFile: notes.file };
   fs.writeFileSync(path.join(mockFolder, "settings.json"), JSON.stringify(settings));
   fs.writeFileSync(notes.lockFile, JSON.stringify({ ID: "token" }));
-  jest.mocked(askMaster).mockResolvedValue({ status } as never);
+  jest.mocked(runKeepState).mockResolvedValue({ status } as never);
   return markCopy({ access: { machines: [] } } as never);
 }
 

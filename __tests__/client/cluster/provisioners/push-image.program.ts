@@ -7,7 +7,7 @@ import { eventually, type Run, Sandbox } from "../../../rootfs/sandbox";
 import { testWith } from "../../../rootfs/test-with";
 import { servesApi } from "../../../support/fake-launcher";
 import { BEGINS } from "../../../support/login-shells";
-import { accessTo, runStep } from "./support";
+import { accessTo, runProvisioner } from "./support";
 import type { EcrRepository } from "../../../../lib/contracts/image-build";
 
 const PASSWORD = "ecr-password-for-tests";
@@ -63,7 +63,7 @@ describe("an image for Amazon ECR", () => {
     };
     const build = { name: "web", tag: tag(9), files: "files" };
     const access = accessTo("~/key", ["10.0.0.4/i-4"]);
-    return runStep(
+    return runProvisioner(
       sandbox,
       "deploy-image",
       { access, root: "/opt/launcher", task: "shop/Web", build, ecr },

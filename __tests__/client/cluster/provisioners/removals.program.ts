@@ -3,12 +3,12 @@ import { createHash } from "node:crypto";
 import { readdirSync } from "node:fs";
 import { EXIT_CODES } from "../../../../machines/protocol/exit-codes";
 import type { StoredAccess } from "../../../../lib/contracts/provisioner-access";
-import type { StepInputs } from "../../../../lib/contracts/provisioner-inputs";
+import type { ProvisionerInputs } from "../../../../lib/contracts/provisioner-inputs";
 import { makeKeyPair } from "../../../../simulation/aws/account/key-pair";
 import { Sandbox } from "../../../rootfs/sandbox";
 import { apiScript } from "../../../support/fake-launcher";
 import { inEachLoginShell, sshInto } from "../../../support/login-shells";
-import { runStep } from "./support";
+import { runProvisioner } from "./support";
 
 const KEY = makeKeyPair("").private;
 const [ONE, TWO] = ["10.0.0.4/i-4", "10.0.0.4/i-4 10.0.0.5/i-5"];
@@ -61,10 +61,10 @@ function masters(hosts: string, more: Partial<StoredAccess> = {}) {
 
 function remove(
   hosts = TWO,
-  more: Partial<StepInputs["remove-task"]> = {},
+  more: Partial<ProvisionerInputs["remove-task"]> = {},
   env: Record<string, string> = {},
 ) {
-  return runStep(
+  return runProvisioner(
     sandbox,
     "remove-task",
     {
@@ -240,7 +240,7 @@ describe("a master of an older format", () => {
   it("uninstalls its launcher", async () => {
     install("uninstall-launcher");
 
-    const { stderr } = await runStep(sandbox, "uninstall-launcher", {
+    const { stderr } = await runProvisioner(sandbox, "uninstall-launcher", {
       ...masters(ONE),
       owner,
       declared: ["web"],
@@ -254,7 +254,7 @@ it("the removal of the launcher leaves nothing in the user's home", async () => 
   serve();
 
   expect(
-    await runStep(sandbox, "uninstall-launcher", { ...masters(ONE), owner, declared: [] }),
+    await runProvisioner(sandbox, "uninstall-launcher", { ...masters(ONE), owner, declared: [] }),
   ).toMatchObject({
     code: 0,
   });
@@ -264,15 +264,17 @@ it("the removal of the launcher leaves nothing in the user's home", async () => 
 it("an agent is removed even if its tasks cannot be moved", async () => {
   serve("drain-agent*) echo 'no room'; false ;;");
 
-  expect(await runStep(sandbox, "drain-agent", { ...masters(ONE), address: "10.0.1.1" })).toMatchObject({
+  expect(
+    await runProvisioner(sandbox, "drain-agent", { ...masters(ONE), address: "10.0.1.1" }),
+  ).toMatchObject({
     code: 0,
     stderr: expect.stringMatching(/^no room\n.*\nits tasks end with the machine/),
   });
 });
 
 it("the removal of a volume deletes only data that the program allows, and fails only if that deletion fails", async () => {
-  const removeVolume = (fate: string, more: Partial<StepInputs["remove-volume"]> = {}) =>
-    runStep(sandbox, "remove-volume", {
+  const removeVolume = (fate: string, more: Partial<ProvisionerInputs["remove-volume"]> = {}) =>
+    runProvisioner(sandbox, "remove-volume", {
       ...masters("nas/nas"),
       root: "/node",
       resource: "volume-db@nas",
@@ -313,7 +315,7 @@ it("the removal of a volume deletes only data that the program allows, and fails
 
 it("the removal of a volume on AWS refuses a move to a stack that would not get its data", async () => {
   const removeVolume = (fate: string, name: string, usesKeptData: boolean) =>
-    runStep(sandbox, "remove-volume", {
+    runProvisioner(sandbox, "remove-volume", {
       ...masters("nas/nas"),
       root: "/node",
       resource: "volume-db@nas",

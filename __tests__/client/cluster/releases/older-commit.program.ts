@@ -4,7 +4,7 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 
 import { newSignature, readCheckout, withCommits } from "../../../../client/cluster/releases/checkout";
-import { judgeCommits } from "../../../../client/cluster/releases/older-commit";
+import { evaluateCommits } from "../../../../client/cluster/releases/older-commit";
 import { generationAt } from "../../../../machines/protocol/generation";
 import { ALLOW_OLDER_VARIABLE, PERSON_VARIABLE } from "../../../../lib/contracts/release-format";
 import { Master } from "../../../launcher/services/master";
@@ -43,7 +43,7 @@ const checkoutIn = (project: string, web = ".") => readCheckout(root, { project,
 async function deploy(project: string, folder?: string): Promise<string> {
   const checkout = checkoutIn(project, folder);
   const { result } = await master.request("live-commits", { names: ["web"] });
-  const { refusal, warnings } = judgeCommits(checkout, [{ tasks: [], older: {}, returned: [] }, result]);
+  const { refusal, warnings } = evaluateCommits(checkout, [{ tasks: [], older: {}, returned: [] }, result]);
   if (refusal !== undefined) return "refused";
   const image = `cdktf-mesos.local/web:${(checkout.tasks.get("web")?.commit.id ?? "0".repeat(16)).slice(0, 16)}`;
   const upload = { spec: { ...specOf({ image }), replicas: 1 } };
@@ -94,7 +94,7 @@ describe("a clone that is two commits behind", () => {
     process.env[PERSON_VARIABLE] = "b@example.com\u001b[2J";
     await deploy("main");
     const { result } = await master.request("live-commits", { names: ["web"] });
-    const { refusal } = judgeCommits(checkoutIn("behind"), [result]);
+    const { refusal } = evaluateCommits(checkoutIn("behind"), [result]);
 
     for (const part of [
       git("main", "rev-parse", "--short=7", "HEAD"),
@@ -144,7 +144,7 @@ describe("a clone that is two commits behind", () => {
     const upload = { spec: { ...specOf({ name: "db" }), replicas: 1 } };
     await master.request("install-service", { name: "db", upload, generation: await later(), by });
     const verdict = async () =>
-      judgeCommits(checkoutIn("behind"), [
+      evaluateCommits(checkoutIn("behind"), [
         (await master.request("live-commits", { names: ["web", "db"] })).result,
       ]).refusal;
     expect(await verdict()).toBeDefined();

@@ -80,20 +80,20 @@ describe("a patient command", () => {
   it("waits through a reboot, and prints each reason once", async () => {
     const down = failed("Connection refused");
 
-    expect(await machine([{ ...DONE, status: 143 }, down, down, DONE]).runPatiently("true")).toMatchObject({
+    expect(await machine([{ ...DONE, status: 143 }, down, down, DONE]).runWhenUp("true")).toMatchObject({
       status: 0,
     });
     expect(printed).toEqual([expect.stringContaining("Connection refused")]);
   });
 
   it("gives up at the time limit", async () => {
-    expect(await machine([failed("No route to host")]).runPatiently("true")).toMatchObject({ isLost: true });
+    expect(await machine([failed("No route to host")]).runWhenUp("true")).toMatchObject({ isLost: true });
     expect(Math.floor(now / 60_000)).toBe(15);
   });
 
   it("gives up at once if Terraform was killed, or the command has failed", async () => {
-    await machine([failed("No route to host")], { terraformPid: 99_999_999 }).runPatiently("true");
-    await machine([{ ...DONE, status: 1 }]).runPatiently("true");
+    await machine([failed("No route to host")], { terraformPid: 99_999_999 }).runWhenUp("true");
+    await machine([{ ...DONE, status: 1 }]).runWhenUp("true");
 
     expect([tries(), now]).toEqual([2, 0]);
   });
@@ -118,7 +118,7 @@ describe("a machine with the key of another record", () => {
       `${place ? `${ALL_KEYS_AT}${place}\n` : ""}${owner} ${KEY}\n`,
     );
 
-    const { failure, isLost } = await machine([refusal(refused)]).runPatiently("true");
+    const { failure, isLost } = await machine([refusal(refused)]).runWhenUp("true");
 
     expect([failure, isLost, tries()]).toEqual([
       expect.objectContaining({ kind: "host-key", successor }),

@@ -1,5 +1,5 @@
 import * as fs from "node:fs";
-import { Seat } from "../../../../client/cluster/ssh/run-sharing";
+import { ProvisionerSlot } from "../../../../client/cluster/ssh/run-sharing";
 import { isAlive } from "../../../../client/system/is-alive";
 
 jest.mock("../../../../client/system/is-alive", () => ({ isAlive: jest.fn() }));
@@ -12,7 +12,7 @@ const FOLDER = `/tmp/cdktf-mesos-ssh-${process.getuid?.()}-${process.pid}`;
 const TURN = `${FOLDER}/build.turn`;
 const [RIVAL, ENDED] = [1, 2];
 
-let seat: Seat;
+let seat: ProvisionerSlot;
 const holder = async (): Promise<number> => Number(fs.readdirSync(TURN).join());
 
 function giveTurn(pid: number): void {
@@ -24,13 +24,13 @@ function giveTurn(pid: number): void {
 beforeEach(() => {
   jest.mocked(isAlive).mockImplementation((pid) => pid === RIVAL);
   fs.mkdirSync(FOLDER, { recursive: true });
-  seat = Seat.take(process.pid) as Seat;
+  seat = ProvisionerSlot.take(process.pid) as ProvisionerSlot;
 });
 afterEach(() => fs.rmSync(FOLDER, { recursive: true }));
 
 /** The rival keeps the turn, and this step gets it afterwards. */
 async function expectWait(): Promise<void> {
-  const turn = seat.inTurn("build", holder);
+  const turn = seat.withLock("build", holder);
 
   expect(await holder()).toBe(RIVAL);
   fs.rmSync(`${TURN}/${RIVAL}`);
@@ -40,7 +40,7 @@ async function expectWait(): Promise<void> {
 it("a step takes over the turn of one that was killed", async () => {
   giveTurn(ENDED);
 
-  expect(await seat.inTurn("build", holder)).toBe(process.pid);
+  expect(await seat.withLock("build", holder)).toBe(process.pid);
 });
 
 it("a step waits if another takes over first, just after this one has found that the holder has ended", async () => {

@@ -8,9 +8,11 @@ it.each([
 ])("says how to go on if the first deploy of %s is lost with its folder", (_, cluster, advice) => {
   const local = { stack: "pr-5", read: () => ({ text: "", tokens: [] }) };
   const mark = { token: "lost", lineage: "l", serial: 0, who: "ann" };
-  const master = { cluster, closed: [], kept: () => ({ mark }) };
+  const master = { cluster, closed: [], stored: () => ({ mark }) };
 
-  const { obstacle } = new StackCopy(local as unknown as LocalCopy, () => [master as unknown as Master]);
+  const { blocker: obstacle } = new StackCopy(local as unknown as LocalCopy, () => [
+    master as unknown as Master,
+  ]);
 
   expect(obstacle).toContain("ann has begun a change");
   expect(obstacle).toContain(advice);

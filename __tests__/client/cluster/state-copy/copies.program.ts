@@ -6,12 +6,12 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { App, LocalBackend, S3Backend, TerraformStack, TerraformVariable } from "cdktf";
 import { HostCluster, MesosCluster, MesosTask } from "../../../../lib";
-import { localStep } from "../../../../lib/ssh/provisioner";
+import { localProvisioner } from "../../../../lib/ssh/provisioner";
 import { ALL_KEYS_AT } from "../../../../client/cluster/ssh/records";
 import { type Purpose, StateCopies } from "../../../../client/cluster/state-copy";
 import { provideState } from "../../../../client/cluster/state-copy/current-states";
 import { Master } from "../../../../client/cluster/state-copy/master";
-import { accessTo, environmentFor, SLEEP_COMMAND, stepBundle } from "../provisioners/support";
+import { accessTo, environmentFor, SLEEP_COMMAND, provisionerBundle } from "../provisioners/support";
 
 // Jest's process.env is a copy, which neither children nor homedir get by themselves.
 jest.mock("node:os", () => ({ ...jest.requireActual<object>("node:os"), homedir: () => process.env.HOME }));
@@ -475,7 +475,7 @@ it("keeps the state with which a stale clone has recovered lost masters", async 
 
 it("forgets the masters of a stack that no longer uses them", () => {
   const app = new App({ outdir: join(root, "a/cdktf.out") });
-  localStep(new TerraformStack(app, "shop"), "report-secret", { file: "" });
+  localProvisioner(new TerraformStack(app, "shop"), "report-secret", { file: "" });
   expect(read("a/cdktf.out/stacks/shop/state-copy.json")).toContain("home");
 
   app.synth();
@@ -507,7 +507,7 @@ describe("a plain apply", () => {
     // It counts as just seen.
     write(".cdktf-mesos/known_hosts.d/first", `${ALL_KEYS_AT}${HOSTS[0]}\n`);
     const env = { ...process.env, ...step, NODE_OPTIONS: SLEEP_COMMAND.join(" ") };
-    const { stderr } = spawnSync(process.execPath, [stepBundle()], { cwd, env, encoding: "utf8" });
+    const { stderr } = spawnSync(process.execPath, [provisionerBundle()], { cwd, env, encoding: "utf8" });
     fs.rmSync(join(cwd, ".mesos.tfstate.lock.info"));
     return stderr;
   }

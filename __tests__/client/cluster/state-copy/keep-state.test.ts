@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { answersIn, keepStateCall, REFUSED } from "../../../../client/cluster/state-copy/keep-state";
+import { responsesIn, keepStateCall, REFUSED } from "../../../../client/cluster/state-copy/keep-state";
 
 const root = fs.mkdtempSync(path.join(os.tmpdir(), "keep-state-"));
 
@@ -21,11 +21,11 @@ test("a refusal has the holder's name as it was given, without control character
   const { status, stdout } = run("lock", "two", "other");
 
   expect(status).toBe(REFUSED);
-  expect(answersIn(stdout)).toMatchObject([{ kind: "locked", token: "one", who: 'CORP\\zoë "&" [1m' }]);
+  expect(responsesIn(stdout)).toMatchObject([{ kind: "locked", token: "one", who: 'CORP\\zoë "&" [1m' }]);
 });
 
 test("an answer that was cut off is skipped", () => {
-  expect(answersIn('{"kind":"node"}\n{"kind":"joi')).toEqual([{ kind: "node" }]);
+  expect(responsesIn('{"kind":"node"}\n{"kind":"joi')).toEqual([{ kind: "node" }]);
 });
 
 test("a host that is still blank reports the unfinished recoveries", () => {
@@ -34,7 +34,7 @@ test("a host that is still blank reports the unfinished recoveries", () => {
   for (const file of ["recovering", "recovering-pr-5"])
     fs.writeFileSync(path.join(root, "var/lib/cdktf-mesos", file), "");
 
-  expect(answersIn(run("lock", "one", "me", "report").stdout)).toEqual([
+  expect(responsesIn(run("lock", "one", "me", "report").stdout)).toEqual([
     { kind: "recovering", environment: "" },
     { kind: "recovering", environment: "pr-5" },
   ]);

@@ -11,7 +11,7 @@ import type { ClusterState, Leader, Task } from "../../../../simulation/mesos/cl
 import { agentTasksJson } from "../../../../simulation/mesos/http/agent-api";
 import { executorJson } from "../../../../simulation/mesos/http/executor-json";
 import { operatorCall } from "../../../../simulation/mesos/http/operator-api";
-import { OPERATOR_ANSWERS } from "../../../../simulation/mesos/http/operator-json";
+import { OPERATOR_RESPONSES } from "../../../../simulation/mesos/http/operator-json";
 import { schedulerCall, schedulerEvent, streamId } from "../../../../simulation/mesos/http/scheduler-api";
 import { stateJson } from "../../../../simulation/mesos/http/state-json";
 import { teardown } from "../../../../simulation/mesos/http/teardown";
@@ -27,7 +27,7 @@ const masterState = memoized(
   (state: ClusterState) => stateJson(state, state.leader as Leader, undefined) as unknown as MasterState,
 );
 const masterTasks = memoized(
-  (state: ClusterState) => OPERATOR_ANSWERS.GET_TASKS?.(state).get_tasks as GetTasks,
+  (state: ClusterState) => OPERATOR_RESPONSES.GET_TASKS?.(state).get_tasks as GetTasks,
 );
 const executorsOf = memoized((task: Task) => [executorJson(task, "*")]);
 

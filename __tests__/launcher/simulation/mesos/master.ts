@@ -1,7 +1,7 @@
 import { isHungry } from "../../../../simulation/mesos/allocator";
 import type { ClusterEffect, ClusterEvent, Message } from "../../../../simulation/mesos/cluster-event";
 import * as model from "../../../../simulation/mesos/cluster-state";
-import type { Answer, Subscription } from "../../../../simulation/mesos/http/answer";
+import type { ApiResponse, Subscription } from "../../../../simulation/mesos/http/response";
 import { HEARTBEAT_SEC } from "../../../../simulation/mesos/http/scheduler-api";
 import { register, type Report } from "../../../../simulation/mesos/registration";
 import {
@@ -9,7 +9,7 @@ import {
   REFUSE_SEC,
   REREGISTER_TIMEOUT_SEC,
 } from "../../../../simulation/mesos/running-cluster";
-import type { Step } from "../../../../simulation/mesos/step";
+import type { Transition } from "../../../../simulation/mesos/state-changes";
 import { transition } from "../../../../simulation/mesos/transition";
 import { type Machine, Process } from "../world/machine";
 import type { World } from "../world/world";
@@ -90,7 +90,7 @@ export class Master {
   }
 
   /** Carries out the model's answer to a request. Returns whether the request has succeeded. */
-  public serve({ status, event }: Answer): boolean {
+  public serve({ status, event }: ApiResponse): boolean {
     if (status === 501) this.world.fail("the model of Mesos does not know a call of the launcher");
     return (event === undefined || this.happen(event)) && status < 300;
   }
@@ -153,7 +153,7 @@ export class Master {
   }
 
   /** @param link the connection of an agent that registers in this step */
-  private take({ state, effects }: Step, cause: ClusterEvent["kind"], link?: Link): boolean {
+  private take({ state, effects }: Transition, cause: ClusterEvent["kind"], link?: Link): boolean {
     const hasOtherAgents = state.agents !== this.state.agents || state.recovered !== this.state.recovered;
     const [before, after] = hasOtherAgents
       ? [model.knownAgents(this.state), model.knownAgents(state)]

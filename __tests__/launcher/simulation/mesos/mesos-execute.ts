@@ -2,7 +2,7 @@ import type { Files, ProcessListener } from "../../../../machines/runtime/system
 import type { ClusterEvent, Message } from "../../../../simulation/mesos/cluster-event";
 import { readCommandLine, type Terminal } from "../../../../simulation/mesos/execute/command-line";
 import { type ExecuteChannel, ExecuteSession } from "../../../../simulation/mesos/execute/session";
-import type { Subscription } from "../../../../simulation/mesos/http/answer";
+import type { Subscription } from "../../../../simulation/mesos/http/response";
 import { logLine } from "../../../../simulation/mesos/log-line";
 import { Process } from "../world/machine";
 import type { Cluster } from "./cluster";

@@ -1,5 +1,5 @@
 import { STATUS_CODES } from "node:http";
-import { answerAsMaster } from "../../../../simulation/mesos/http/master-api";
+import { respondAsMaster } from "../../../../simulation/mesos/http/master-api";
 import { MESSAGES } from "../../../../simulation/mesos/messages";
 import { imageNameOf, networksOf } from "../../../../simulation/mesos/task-info";
 import type { Fault } from "../../../../simulation/rehearsal/mesos/faults";
@@ -81,7 +81,7 @@ export class SimulatedStand implements Stand {
     const { state, machine } = master;
     const data = options.at(-1)?.replace(/0{8}[0-]{27}/, "M") ?? "";
     const request = { method: data ? "POST" : "GET", url, contentType: "application/json", body: data };
-    const answer = answerAsMaster(request, {
+    const answer = respondAsMaster(request, {
       state,
       name: CLUSTER,
       address: machine.address,

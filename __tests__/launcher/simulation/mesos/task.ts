@@ -2,7 +2,7 @@ import { ONE_OFF_NAME } from "../../../../machines/protocol/one-off-format";
 import { labelOf, type TaskInfo } from "../../../../machines/runtime/model/definition";
 import { parseTaskId, type TaskId } from "../../../../machines/runtime/model/ids";
 import type { Amounts } from "../../../../machines/runtime/model/mesos-json";
-import { heldVolumes } from "../../../../machines/runtime/model/view";
+import { usedVolumes } from "../../../../machines/runtime/model/view";
 import { amountsJson } from "../../../../simulation/mesos/http/resources-json";
 import { MESSAGES } from "../../../../simulation/mesos/messages";
 import { imageNameOf } from "../../../../simulation/mesos/task-info";
@@ -52,7 +52,7 @@ export class Task {
     this.framework = framework;
     this.version = imageNameOf(info)?.split(":")[1] ?? "good";
     if (this.version.startsWith("missing")) this.obstacle = MESSAGES.notInRegistry;
-    this.volumes = heldVolumes(amountsJson(resources) as Amounts);
+    this.volumes = usedVolumes(amountsJson(resources) as Amounts);
     this.isRun = !id.isFill && info.labels !== undefined && labelOf(this.info, "job") !== undefined;
   }
 

@@ -1,9 +1,9 @@
-import { ApiRequest } from "../../../../simulation/mesos/http/answer";
-import { answerAsMaster } from "../../../../simulation/mesos/http/master-api";
+import { ApiRequest } from "../../../../simulation/mesos/http/response";
+import { respondAsMaster } from "../../../../simulation/mesos/http/master-api";
 import { ModelCluster, taskOf } from "../../rehearsal/mesos/model";
 
 const ask = (cluster: ModelCluster, url: string, request: Partial<ApiRequest> = {}, address = "a") =>
-  answerAsMaster(
+  respondAsMaster(
     { method: "GET", url, body: "", ...request },
     { state: cluster.state, address, now: cluster.now },
   );
@@ -137,7 +137,7 @@ describe("the leading master", () => {
     // it forgets all but 50 frameworks, and the tasks of those with them
     const removed = [...cluster.state.removed, ...cluster.state.removed, ...cluster.state.removed];
     const tasks = (limit: string) => {
-      const answer = answerAsMaster(
+      const answer = respondAsMaster(
         { method: "GET", url: `/tasks${limit}`, body: "" },
         { state: { ...cluster.state, removed }, address: "a", now: cluster.now },
       );

@@ -1,7 +1,7 @@
 import { MOVING_LABEL, subscribeCall } from "../../../../machines/runtime/model/framework-info";
 import type { MasterState, SchedulerEvent, StatusV1 } from "../../../../machines/runtime/model/mesos-json";
 import { recordReader } from "../../../../machines/runtime/system/node-mesos";
-import { answerAsMaster } from "../../../../simulation/mesos/http/master-api";
+import { respondAsMaster } from "../../../../simulation/mesos/http/master-api";
 import { RECORD_IO, SCHEDULER_PATH, streamId } from "../../../../simulation/mesos/http/scheduler-api";
 import { healthUpdate, memoryExceeded, type StatusUpdate } from "../../../../simulation/mesos/status-update";
 import { ModelCluster, taskOf } from "../../rehearsal/mesos/model";
@@ -30,7 +30,7 @@ function ask(url: string, body?: object, stream?: string, address = cluster.stat
     stream,
     body: JSON.stringify(body),
   };
-  const answer = answerAsMaster(request, { state: cluster.state, address, now: cluster.now });
+  const answer = respondAsMaster(request, { state: cluster.state, address, now: cluster.now });
   if (answer.event) cluster.happen(answer.event);
   return answer;
 }

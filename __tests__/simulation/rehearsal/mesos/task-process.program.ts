@@ -8,7 +8,7 @@ import { TestHost } from "../../../launcher/support/test-host";
 import { forMesos } from "../../../../machines/launcher/services/container-start";
 import { HealthCheck, type MesosTaskProps, Protection } from "../../../../lib";
 import { nodeArchive } from "../../../../lib/machine/setup/machine-files";
-import { taskSpec } from "../../../../lib/task/properties/resolve-task";
+import { resolveTask } from "../../../../lib/task/properties/resolve-task";
 import { within } from "../../../../simulation/lab/within";
 import { addImageArchive } from "../../../../simulation/mesos/registry/image-archive";
 import { OwnImages } from "../../../../simulation/rehearsal/mesos/own-images";
@@ -83,7 +83,7 @@ describeAsRoot("the process of a task, started by the programs of an agent", () 
       fixedAddress: false,
       ...props,
     };
-    const task = taskInfo(taskSpec(stack, { cluster: importedCluster(stack), ...given }), id);
+    const task = taskInfo(resolveTask(stack, { cluster: importedCluster(stack), ...given }), id);
     // Only a Compose application may give a secret the name of a word.
     const text = JSON.stringify(task).replace("WORD_1", "word 1");
     cluster.write(master, "/task.json", forMesos(new TestHost(), "web", text).json);

@@ -3,7 +3,7 @@ import { PassThrough } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { OnMasters } from "../../../../lib/contracts/deploy-provisioners";
 import { shellWord } from "../../../../lib/contracts/shell-word";
-import { type Ask, Masters } from "../../launcher/masters";
+import { type SendRequest, Masters } from "../../launcher/masters";
 import { apiCommand, endOfChannel } from "../../launcher/entry-point";
 import { LauncherError, type OpenChannel, Session } from "../../launcher/session";
 import type { Machine, Outcome } from "../../ssh/machine";
@@ -61,10 +61,10 @@ export async function withLaunchers(
     machines.map(({ record }) => record),
     repeatedOnce(open),
   );
-  const patience = () => (machines[0] as Machine).patience();
+  const retryBudget = () => (machines[0] as Machine).retryBudget();
   const launchers = new Launchers(masters, {
     report,
-    patience,
+    retryBudget,
     now: () => Math.floor(Date.now() / 1000),
     sleep: (seconds) => sleep(seconds * 1000),
   });
@@ -73,20 +73,20 @@ export async function withLaunchers(
 }
 
 /** Provisioners' requests are safe to repeat, so no round trip is spent to check that an idle session works. */
-function repeatedOnce(open: OpenChannel): Ask {
+function repeatedOnce(open: OpenChannel): SendRequest {
   const sessions = new Map<string, Session>();
-  const ask: Ask = async (host, ...call) => {
+  const send: SendRequest = async (host, ...call) => {
     const known = sessions.get(host);
     const session = known ?? new Session(host, open, () => true);
     sessions.set(host, session);
     try {
-      return await session.ask(...call);
+      return await session.request(...call);
     } catch (error) {
       if (!(error instanceof LauncherError) || !error.isMissed) throw error;
       sessions.delete(host);
       if (known === undefined) throw error;
-      return ask(host, ...call);
+      return send(host, ...call);
     }
   };
-  return ask;
+  return send;
 }

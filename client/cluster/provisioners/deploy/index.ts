@@ -1,6 +1,6 @@
 /** The provisioners that talk to launchers. */
 import type {
-  DeployStepInputs,
+  DeployProvisionerInputs,
   JobInstallation,
   OnMasters,
   Update,
@@ -16,7 +16,7 @@ import { endUpdate, installJob, runJob, installService } from "./tasks";
 import type { Uploads } from "./update";
 
 type Inputs = Omit<
-  DeployStepInputs,
+  DeployProvisionerInputs,
   "remove-task" | "uninstall-launcher" | "drain-agent" | "remove-volume" | "check-manifest" | "record-release"
 >;
 
@@ -67,8 +67,8 @@ async function install(launchers: Launchers, input: JobInstallation): Promise<vo
 
 function uploadsOf({ uploads }: Update): Uploads | undefined {
   if (uploads === undefined) return undefined;
-  const step = (verb: keyof Uploads) => () => uploadFiles({ ...uploads, verb });
-  return { ensure: step("ensure"), undo: step("undo") };
+  const action = (verb: keyof Uploads) => () => uploadFiles({ ...uploads, verb });
+  return { ensure: action("ensure"), undo: action("undo") };
 }
 
 export const needsLaunchers = (name: string): name is keyof Inputs => name in WITH_LAUNCHERS;

@@ -1,8 +1,8 @@
 import type { RequestName, ResultOf } from "../../../../machines/protocol/requests";
 import type { LogTopic } from "../../../../machines/protocol/requests/messages";
-import type { StepEvent } from "../../../../machines/protocol/provisioner-events";
-import type { AskAll } from "../../data-guard";
-import { type Answer, type Call, type Masters, resultsOf } from "../../launcher/masters";
+import type { ProvisionerEvent } from "../../../../machines/protocol/provisioner-events";
+import type { QueryAll } from "../../data-guard";
+import { type LauncherResponse, type Call, type Masters, resultsOf } from "../../launcher/masters";
 import { LauncherError } from "../../launcher/session";
 
 /** The tries for masters that went away, and the pause in between: long enough for a reboot. */
@@ -13,12 +13,12 @@ const LONG_PAUSE_SEC = 31;
 
 /** The access that a provisioner needs to the computer where it runs. */
 export interface Surroundings {
-  readonly report: (event: StepEvent) => void;
+  readonly report: (event: ProvisionerEvent) => void;
   /** The time in seconds since 1970. */
   readonly now: () => number;
   readonly sleep: (seconds: number) => Promise<void>;
   /** Returns a function that pauses before the next try for a master that boots, or returns undefined once the time is up. */
-  readonly patience: () => () => Promise<void> | undefined;
+  readonly retryBudget: () => () => Promise<void> | undefined;
 }
 
 /** Fails a provisioner that has reported why. */
@@ -47,12 +47,12 @@ export class Launchers {
    * @throws LauncherError if the request has failed on one, or one stays away
    */
   public async all<Name extends RequestName>(...call: Call<Name>): Promise<ResultOf<Name>[]> {
-    const answers = await Promise.all(
-      this.masters.hosts.map((host) => this.insist([host], this.around.patience(), call)),
+    const responses = await Promise.all(
+      this.masters.hosts.map((host) => this.sendWithRetries([host], this.around.retryBudget(), call)),
     );
-    const errors = answers.flatMap(({ error }) => error ?? []);
+    const errors = responses.flatMap(({ error }) => error ?? []);
     const [first] = [...errors.filter(({ isMissed }) => isMissed), ...errors];
-    if (first === undefined) return answers.map(({ result }) => result as ResultOf<Name>);
+    if (first === undefined) return responses.map(({ result }) => result as ResultOf<Name>);
     throw new LauncherError(
       first.host,
       first.code,
@@ -68,14 +68,14 @@ export class Launchers {
   public each<Name extends RequestName>(
     { waits }: { readonly waits: boolean },
     ...call: Call<Name>
-  ): Promise<Answer<ResultOf<Name>>[]> {
+  ): Promise<LauncherResponse<ResultOf<Name>>[]> {
     return Promise.all(
-      this.hosts.map((host) => this.insist([host], waits ? this.rounds() : () => undefined, call)),
+      this.hosts.map((host) => this.sendWithRetries([host], waits ? this.rounds() : () => undefined, call)),
     );
   }
 
   /** The results of the masters that answer at once. */
-  public readonly results: AskAll = async (request, params) =>
+  public readonly results: QueryAll = async (request, params) =>
     resultsOf(await this.each({ waits: false }, request, params));
 
   /** Sends to the leader, and to the next master if it goes away. @throws LauncherError */
@@ -88,9 +88,9 @@ export class Launchers {
     hosts: readonly string[],
     ...call: Call<Name>
   ): Promise<ResultOf<Name>> {
-    const answer = await this.insist(hosts, this.rounds(), call);
-    if (answer.error !== undefined) throw answer.error;
-    return answer.result;
+    const response = await this.sendWithRetries(hosts, this.rounds(), call);
+    if (response.error !== undefined) throw response.error;
+    return response.result;
   }
 
   public get count(): number {
@@ -113,25 +113,28 @@ export class Launchers {
   /** Asks the masters which of them leads now. */
   public async findLeader(): Promise<void> {
     if (this.hosts.length === 1) return;
-    const answers = await this.each({ waits: false }, "is-leading", {});
-    this.putFirst(answers.filter(({ result }) => result).map(({ host }) => host));
+    const responses = await this.each({ waits: false }, "is-leading", {});
+    this.putFirst(responses.filter(({ result }) => result).map(({ host }) => host));
   }
 
   private putFirst(hosts: readonly string[]): void {
     this.hosts = [...new Set([...hosts, ...this.hosts])];
   }
 
-  private async insist<Name extends RequestName>(
+  private async sendWithRetries<Name extends RequestName>(
     hosts: readonly string[],
     pause: () => Promise<void> | undefined,
     [request, params, listeners]: Call<Name>,
-  ): Promise<Answer<ResultOf<Name>>> {
+  ): Promise<LauncherResponse<ResultOf<Name>>> {
     for (let [tries, last] = [0, ""]; ; tries++) {
       const host = hosts[tries % hosts.length] ?? "";
-      const answer = await this.masters.answerOf(host, request, params, { onLog: this.log, ...listeners });
-      const waiting = answer.error?.isMissed ? pause() : undefined;
-      if (answer.error === undefined || waiting === undefined) return answer;
-      const { message } = answer.error;
+      const response = await this.masters.responseOf(host, request, params, {
+        onLog: this.log,
+        ...listeners,
+      });
+      const waiting = response.error?.isMissed ? pause() : undefined;
+      if (response.error === undefined || waiting === undefined) return response;
+      const { message } = response.error;
       if (message !== last)
         this.report({ text: `${message}; trying again, as it may be rebooting`, isOfConnection: true });
       last = message;
@@ -150,7 +153,7 @@ export class Launchers {
     if (this.logged.has(text)) return;
     this.logged.add(text);
     this.hasWaited ||= topic === "operation";
-    const step = topic === "leaving-routes" ? "waiting until it gets no more requests" : undefined;
-    this.report({ text, isRoutine: topic !== undefined && topic !== "operation", step });
+    const phase = topic === "leaving-routes" ? "waiting until it gets no more requests" : undefined;
+    this.report({ text, isRoutine: topic !== undefined && topic !== "operation", step: phase });
   };
 }

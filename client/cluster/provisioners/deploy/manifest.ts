@@ -5,21 +5,21 @@ import {
   isMovable,
   mountMoves,
   moveText,
-  nameOf,
+  dataFolderName,
   RECORD_KEY,
   recordedServices,
   type ServiceData,
 } from "../../../../lib/contracts/data-losses";
-import type { DeployStepInputs, OfRecord } from "../../../../lib/contracts/deploy-provisioners";
+import type { DeployProvisionerInputs, OfRecord } from "../../../../lib/contracts/deploy-provisioners";
 import { sha256 } from "../../../../lib/contracts/hash";
 import { asWord } from "../../../../lib/contracts/manifest-format";
 import type { Owner } from "../../../../lib/contracts/owner";
 import {
-  type AskAll,
+  type QueryAll,
   type DataRecords,
-  judgeData,
+  evaluateData,
   nextManifest,
-  requireKeptData,
+  refuseDataLoss,
   withManifests,
 } from "../../data-guard";
 import type { LauncherError } from "../../launcher/session";
@@ -33,7 +33,7 @@ import { type Connection, withLaunchers } from "./connection";
 import type { Launchers } from "./launchers";
 import { requireNewerCommit } from "./release";
 
-type Check = DeployStepInputs["check-manifest"];
+type Check = DeployProvisionerInputs["check-manifest"];
 
 /** Our commands check their plan, but may have missed the masters. So the provisioner before the tasks checks again; no other does. */
 export async function checkManifest(input: Check): Promise<void> {
@@ -64,23 +64,23 @@ export async function checkManifest(input: Check): Promise<void> {
 /** @returns the records of the state, if the program changes them */
 async function check(
   { stack, project, sources, record, deployedHash, only, owner }: Check,
-  ask: AskAll = async () => [],
+  query: QueryAll = async () => [],
 ): Promise<DataRecords | undefined> {
   const warn = (text: string): void => report({ text: `WARNING: ${text}` });
-  if (sources !== undefined) (await requireNewerCommit(ask, { stack, sources })).forEach(warn);
+  if (sources !== undefined) (await requireNewerCommit(query, { stack, sources })).forEach(warn);
   if (record === undefined || record.hash === deployedHash) return undefined;
   const [stored, isChecked] = [await storedRecords(record), runKind() === "command"];
   const recorded = new Set(stored.before.map(({ task }) => task));
   const isDeployed = (task: string) => (only?.includes(task) ?? true) && !(isChecked && recorded.has(task));
   if (!stored.after.some(({ task }) => isDeployed(task))) return stored;
-  const records = await withManifests(stored, { stack: asWord(stack), project }, ask, isDeployed);
-  const { losses, versions } = judgeData(records, isDeployed);
+  const records = await withManifests(stored, { stack: asWord(stack), project }, query, isDeployed);
+  const { losses, versions } = evaluateData(records, isDeployed);
   // `move-data` applies a plan with these losses once it has copied the data.
   const left = losses.filter((loss) => !isChecked || !(isMovable(loss) || getsOtherVolume(loss)));
-  const warnings = requireKeptData(left, versions);
+  const warnings = refuseDataLoss(left, versions);
   if (isChecked || owner === undefined) return stored;
   const moves = mountMoves(records.before, records.after).map(
-    (move) => `${nameOf(move.is)} ${moveText(move)}`,
+    (move) => `${dataFolderName(move.is)} ${moveText(move)}`,
   );
   [...warnings, ...moves].forEach(warn);
   return stored;
@@ -93,12 +93,12 @@ async function storeManifest(
   only: Check["only"],
 ): Promise<void> {
   // An environment uses production's launcher, which may be too old for manifests. The state then decides alone.
-  const answers = await launchers
+  const responses = await launchers
     .all("manifests", {})
     .catch((error: LauncherError) => (error.code === "bad-request" ? undefined : Promise.reject(error)));
-  if (answers === undefined) return;
+  if (responses === undefined) return;
   const entries = [...earlier, ...before, ...after.filter(({ task }) => only?.includes(task) ?? true)];
-  await launchers.all("store-manifest", { manifest: nextManifest(answers.flat(), owner, entries) });
+  await launchers.all("store-manifest", { manifest: nextManifest(responses.flat(), owner, entries) });
 }
 
 async function storedRecords(record: OfRecord["record"]): Promise<DataRecords> {

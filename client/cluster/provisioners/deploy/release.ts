@@ -1,8 +1,8 @@
 /** Signs the changes of a run of Terraform, and refuses a plain apply of an older commit. */
-import type { DeployStepInputs, OfRelease } from "../../../../lib/contracts/deploy-provisioners";
+import type { DeployProvisionerInputs, OfRelease } from "../../../../lib/contracts/deploy-provisioners";
 import type { Signature } from "../../../../lib/contracts/release-format";
 import { mergedHistory } from "../../../../machines/protocol/release-history";
-import type { AskAll } from "../../data-guard";
+import type { QueryAll } from "../../data-guard";
 import {
   type Checkout,
   newSignature,
@@ -11,7 +11,7 @@ import {
   repositoriesOf,
   withCommits,
 } from "../../releases/checkout";
-import { judgeCommits } from "../../releases/older-commit";
+import { evaluateCommits } from "../../releases/older-commit";
 import { report } from "../report";
 import { runId, runKind, sharedInRun } from "../terraform-run";
 import { withLaunchers } from "./connection";
@@ -33,7 +33,7 @@ export function signatureOf(input: OfRelease): Signature {
  * @returns the warnings
  */
 export async function requireNewerCommit(
-  ask: AskAll,
+  query: QueryAll,
   input: OfRelease & { readonly name?: string },
 ): Promise<readonly string[]> {
   const { name, stack, sources } = input;
@@ -42,15 +42,15 @@ export async function requireNewerCommit(
   if (repositoriesOf(checkout).length === 0 || (name && isChecked(name, false)) || runKind() !== "plain")
     return [];
   const names = name === undefined ? Object.keys(sources.folders) : [name];
-  const answers = await ask("live-commits", { names });
-  const { refusal, warnings } = judgeCommits(checkout, answers);
+  const responses = await query("live-commits", { names });
+  const { refusal, warnings } = evaluateCommits(checkout, responses);
   if (refusal !== undefined) throw new Error(refusal);
-  if (answers.length > 0) for (const task of names) isChecked(task, true);
+  if (responses.length > 0) for (const task of names) isChecked(task, true);
   return warnings;
 }
 
 /** The creation of that resource, which comes last. The deploy has succeeded by then, so this only warns. The state stays current. */
-export async function recordRelease(input: DeployStepInputs["record-release"]): Promise<void> {
+export async function recordRelease(input: DeployProvisionerInputs["record-release"]): Promise<void> {
   await withLaunchers(input, ({ launchers }) => recordReleaseOnMasters(launchers, input), {
     isPassive: true,
   }).catch(({ message }: Error) =>
@@ -65,12 +65,12 @@ export async function recordReleaseOnMasters(launchers: Launchers, input: OfRele
     ...originOf(checkout, repository),
     names: [...checkout.tasks].flatMap(([name, own]) => (own?.folder === repository?.folder ? name : [])),
   }));
-  const answers = await launchers.each({ waits: false }, "record-release", {
+  const responses = await launchers.each({ waits: false }, "record-release", {
     by: signatureOf(input),
     declared,
   });
-  const beginnings = new Set(answers.flatMap(({ result }) => result ?? []));
-  if (beginnings.size === 0) throw answers[0]?.error ?? new Error("the cluster has no master");
+  const beginnings = new Set(responses.flatMap(({ result }) => result ?? []));
+  if (beginnings.size === 0) throw responses[0]?.error ?? new Error("the cluster has no master");
   if (beginnings.size === 1) return;
   const histories = await launchers.results("releases", {});
   await launchers.each({ waits: false }, "add-releases", { history: mergedHistory(histories) });

@@ -1,5 +1,5 @@
 /** The provisioners of a destroy. Each succeeds if it reaches at least one master and fails on none, or if all masters are gone. */
-import type { DeployStepInputs } from "../../../../lib/contracts/deploy-provisioners";
+import type { DeployProvisionerInputs } from "../../../../lib/contracts/deploy-provisioners";
 import type { Successor } from "../../../../machines/protocol/requests/deploys";
 import type { TaskElsewhere } from "../../../../lib/contracts/resource-metadata";
 import { LauncherError } from "../../launcher/session";
@@ -11,7 +11,7 @@ import { type Connection, withLaunchers } from "./connection";
 import type { Launchers } from "./launchers";
 import { requireNewerCommit, signatureOf } from "./release";
 
-export function removeTask(input: DeployStepInputs["remove-task"]): Promise<void> {
+export function removeTask(input: DeployProvisionerInputs["remove-task"]): Promise<void> {
   const { root, name, owner } = input;
   const successor = successorOf(name, input.elsewhere);
   const declared = input.declared?.length && runKind() !== "destroy" ? input.declared : undefined;
@@ -21,7 +21,7 @@ export function removeTask(input: DeployStepInputs["remove-task"]): Promise<void
       what: `stopping ${name}`,
       // A follower that came first would wait for a task that the leader starts again.
       isAtOnce: true,
-      async ask(launchers, { record }) {
+      async send(launchers, { record }) {
         const params = { name, owner, successor, declared, by: signatureOf(input) };
         const { keptFor, isOutgoing } = await launchers.on(record, "remove-task", params);
         if (isOutgoing)
@@ -46,7 +46,7 @@ export function successorOf(name: string, elsewhere: readonly TaskElsewhere[]): 
   return other && { stack: other.stack, kind: other.isJob ? "job" : "service" };
 }
 
-export async function uninstallLauncher(input: DeployStepInputs["uninstall-launcher"]): Promise<void> {
+export async function uninstallLauncher(input: DeployProvisionerInputs["uninstall-launcher"]): Promise<void> {
   const { root, owner, declared } = input;
   const { oldRemovals } = oldFormats();
   const tidy = `${oldRemovals.removeUploads(owner)}; rm -rf .cdktf-mesos/launcher; rmdir .cdktf-mesos 2>/dev/null; true`;
@@ -54,7 +54,7 @@ export async function uninstallLauncher(input: DeployStepInputs["uninstall-launc
   await withLaunchers(input, (connection) =>
     onMasters(connection, {
       what: "removing the launcher",
-      async ask(launchers, machine) {
+      async send(launchers, machine) {
         await launchers.on(machine.record, "uninstall-launcher", { owner, declared });
         left.push(machine);
       },
@@ -64,13 +64,14 @@ export async function uninstallLauncher(input: DeployStepInputs["uninstall-launc
   await Promise.all(left.map((machine) => machine.run(tidy)));
 }
 
-export async function drainAgent(input: DeployStepInputs["drain-agent"]): Promise<void> {
+export async function drainAgent(input: DeployProvisionerInputs["drain-agent"]): Promise<void> {
   const { root, address } = input;
-  const ask = (launchers: Launchers, { record }: Machine) => launchers.on(record, "drain-agent", { address });
+  const send = (launchers: Launchers, { record }: Machine) =>
+    launchers.on(record, "drain-agent", { address });
   await withLaunchers(input, (connection) =>
     onMasters(connection, {
       what: `moving the tasks of ${address}`,
-      ask,
+      send,
       old: oldFormats().oldRemovals.drainAgent(root, address),
     }),
   ).catch(({ message }: Error) =>
@@ -84,7 +85,7 @@ interface Removal {
   /** The subject of messages. */
   readonly what: string;
   readonly isAtOnce?: boolean;
-  ask(launchers: Launchers, machine: Machine): Promise<unknown>;
+  send(launchers: Launchers, machine: Machine): Promise<unknown>;
   /** The command for a master without the interface. A destroy needs no migration, so it may have an older format. */
   readonly old: string;
 }
@@ -123,7 +124,7 @@ async function onMaster(
   removal: Removal,
 ): Promise<Result> {
   try {
-    await removal.ask(launchers, machine);
+    await removal.send(launchers, machine);
     return "done";
   } catch (error) {
     if (!(error instanceof LauncherError)) throw error;

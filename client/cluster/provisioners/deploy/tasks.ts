@@ -1,17 +1,17 @@
 /** Installs services and jobs on all masters, and waits for them. */
-import type { ApplicationStep } from "../../../../lib/contracts/deploy-provisioners";
+import type { ApplicationUpdateInput } from "../../../../lib/contracts/deploy-provisioners";
 import type { Signature } from "../../../../lib/contracts/release-format";
 import type { ApplicationDeploy, ServiceOptions } from "../../../../lib/contracts/deploy-options";
 import type { Beginning, Installation, JobOptions } from "../../../../machines/protocol/requests/deploys";
 import type { RunEvent, WaitEvent } from "../../../../machines/protocol/requests/waits";
-import type { StepEvent } from "../../../../machines/protocol/provisioner-events";
+import type { ProvisionerEvent } from "../../../../machines/protocol/provisioner-events";
 import { LauncherError } from "../../launcher/session";
 import type { Launchers } from "./launchers";
-import { UpdateStep, type Uploads } from "./update";
+import { ProvisionerUpdate, type Uploads } from "./update";
 import { WaitProgress } from "./wait-progress";
 
 interface InUpdate {
-  readonly application?: ApplicationStep;
+  readonly application?: ApplicationUpdateInput;
   readonly uploads?: Uploads;
   readonly by?: Signature;
 }
@@ -26,14 +26,20 @@ export async function installService(
   const { name, limitSec, staysStopped } = service;
   // The last deploy may have undone them.
   await uploads?.ensure();
-  const update = new UpdateStep(launchers, name, staysStopped ? undefined : application, uploads, service.by);
-  const answers = await update.begin({ isService: true });
+  const update = new ProvisionerUpdate(
+    launchers,
+    name,
+    staysStopped ? undefined : application,
+    uploads,
+    service.by,
+  );
+  const responses = await update.begin({ isService: true });
   // A restore replaces them too.
   if (launchers.hasWaited) await uploads?.ensure();
   // This computer's clock may be wrong, so it has no say.
-  const generation = Math.max(...answers.map((one) => one.generation ?? 0));
+  const generation = Math.max(...responses.map((one) => one.generation ?? 0));
   try {
-    const params = { ...service, application: application?.name, generation, pin: newestPin(answers) };
+    const params = { ...service, application: application?.name, generation, pin: newestPin(responses) };
     launchers.noteLeader(await launchers.all("install-service", params));
   } catch (error) {
     // If a master has gone away, the others finish the update.
@@ -67,8 +73,8 @@ export async function installJob(launchers: Launchers, job: Installation & JobOp
 }
 
 /** A master that is new, or has missed a pull, must install the same digest as the others. */
-function newestPin(answers: readonly Beginning[]): string | undefined {
-  const pins = answers.length > 1 ? answers.flatMap(({ pin }) => pin ?? []) : [];
+function newestPin(responses: readonly Beginning[]): string | undefined {
+  const pins = responses.length > 1 ? responses.flatMap(({ pin }) => pin ?? []) : [];
   return pins.sort((a, b) => a.generation - b.generation || (a.word < b.word ? -1 : 1)).at(-1)?.word;
 }
 
@@ -76,7 +82,7 @@ export async function runJob(
   launchers: Launchers,
   { name, application, uploads, by }: InUpdate & { readonly name: string },
 ): Promise<void> {
-  const update = new UpdateStep(launchers, name, application, uploads, by);
+  const update = new ProvisionerUpdate(launchers, name, application, uploads, by);
   await (application === undefined ? launchers.findLeader() : update.begin());
   await uploads?.ensure();
   // The new services may wait for this job, and the outgoing ones for them.
@@ -97,7 +103,7 @@ export async function runJob(
   await update.failOwn(name, { undoesUploads: true });
 }
 
-const RUN_STEPS: Readonly<Record<string, string>> = {
+const RUN_PHASES: Readonly<Record<string, string>> = {
   TASK_STAGING: "pulling the image",
   TASK_STARTING: "running the job",
   TASK_RUNNING: "running the job",
@@ -105,9 +111,9 @@ const RUN_STEPS: Readonly<Record<string, string>> = {
 };
 
 /** The command `logs` shows the job's own output. */
-function eventOfRun(event: RunEvent): StepEvent {
-  const step = event.kind === "try" ? RUN_STEPS[event.state] : undefined;
-  return { text: event.text, step, isRoutine: event.kind === "output" || step !== undefined };
+function eventOfRun(event: RunEvent): ProvisionerEvent {
+  const phase = event.kind === "try" ? RUN_PHASES[event.state] : undefined;
+  return { text: event.text, step: phase, isRoutine: event.kind === "output" || phase !== undefined };
 }
 
 export async function endUpdate(
@@ -117,6 +123,12 @@ export async function endUpdate(
   by?: Signature,
 ): Promise<void> {
   const awaited = only ?? Object.keys(application.versions);
-  await new UpdateStep(launchers, undefined, { ...application, awaited, started: [] }, undefined, by).begin();
+  await new ProvisionerUpdate(
+    launchers,
+    undefined,
+    { ...application, awaited, started: [] },
+    undefined,
+    by,
+  ).begin();
   await launchers.all("end-update", { application: application.name, only });
 }

@@ -1,16 +1,19 @@
-import type { ApplicationStep } from "../../../../lib/contracts/deploy-provisioners";
+import type { ApplicationUpdateInput } from "../../../../lib/contracts/deploy-provisioners";
 import type { Signature } from "../../../../lib/contracts/release-format";
 import type {
   Beginning,
   Fate,
   PendingService,
-  Verdict,
+  RollbackDecision,
   Version,
 } from "../../../../machines/protocol/requests/deploys";
 import type { ServiceWait, WaitEvent, WaitResult } from "../../../../machines/protocol/requests/waits";
 import { type Launchers, Reported } from "./launchers";
 
-type FailedWait = WaitResult & { readonly outcome: "failed" | "unfinished"; readonly verdict?: Verdict };
+type FailedWait = WaitResult & {
+  readonly outcome: "failed" | "unfinished";
+  readonly verdict?: RollbackDecision;
+};
 
 /** The uploads that a task mounts. Both functions throw if they fail. */
 export interface Uploads {
@@ -21,12 +24,12 @@ export interface Uploads {
 }
 
 /** A provisioner's part in an update. The launchers decide what a failure leads to: this only applies and reports their decision. */
-export class UpdateStep {
+export class ProvisionerUpdate {
   /** @param name of the provisioner's service or job; an application's last provisioner has none */
   constructor(
     private readonly launchers: Launchers,
     private readonly name: string | undefined,
-    private readonly application: ApplicationStep | undefined,
+    private readonly application: ApplicationUpdateInput | undefined,
     private readonly uploads?: Uploads,
     private readonly by?: Signature,
   ) {}
@@ -34,17 +37,17 @@ export class UpdateStep {
   /** Announces the provisioner to all masters, and waits for the services that it needs, if no other does. */
   public async begin({ isService = false } = {}): Promise<Beginning[]> {
     const { launchers, name, application, by } = this;
-    const ask = async (): Promise<Beginning[]> => {
-      const answers = await launchers.all("begin-provisioner", { name, application, isService, by });
-      launchers.noteLeader(answers);
-      return answers;
+    const announce = async (): Promise<Beginning[]> => {
+      const responses = await launchers.all("begin-provisioner", { name, application, isService, by });
+      launchers.noteLeader(responses);
+      return responses;
     };
-    const first = await ask();
+    const first = await announce();
     const all = first.flatMap((one) => one.pending);
     const pending = byName(all).filter((one) => application?.awaited.includes(one.name));
     for (const service of pending) await this.awaitPending(service);
     // A wait outdates the generations.
-    return pending.length > 0 && isService ? ask() : first;
+    return pending.length > 0 && isService ? announce() : first;
   }
 
   /** Whether the start of a service is enough for this provisioner. */
@@ -55,8 +58,8 @@ export class UpdateStep {
   private async awaitPending({ name, limitSec, why }: PendingService): Promise<void> {
     const { launchers } = this;
     const isStartEnough = this.needsOnlyStart(name);
-    const step = `waiting until ${name} ${isStartEnough ? "has started" : "is healthy"}`;
-    if (why === "deferred") launchers.report({ text: step, step, isRoutine: true });
+    const phase = `waiting until ${name} ${isStartEnough ? "has started" : "is healthy"}`;
+    if (why === "deferred") launchers.report({ text: phase, step: phase, isRoutine: true });
     else
       launchers.report({
         text: `${name} was rolled back by the last deploy, and gets its new version again`,
@@ -90,10 +93,10 @@ export class UpdateStep {
     }
     const version = verdict.version ?? (await this.versionElsewhere(name, verdict.generation));
     if (version !== undefined) {
-      const step = this.own(name, "failed; going back to the previous version");
+      const phase = this.own(name, "failed; going back to the previous version");
       launchers.report({
         text: `${name}: the update has failed; going back to the previous version`,
-        step,
+        step: phase,
         rollsBack: true,
       });
       if (name === this.name) await this.undoUploads();
@@ -130,19 +133,19 @@ export class UpdateStep {
 
   /** A master that was replaced has no previous version. */
   private async versionElsewhere(name: string, generation: number): Promise<Version | undefined> {
-    const answers = await this.launchers.each({ waits: false }, "previous-version", { name, generation });
-    return answers.find(({ result }) => result !== undefined)?.result;
+    const responses = await this.launchers.each({ waits: false }, "previous-version", { name, generation });
+    return responses.find(({ result }) => result !== undefined)?.result;
   }
 
   /** Brings a failure to all masters. Without it, one that takes the lead would try the new version again. */
   private async spread(
     name: string,
-    verdict?: Verdict,
+    verdict?: RollbackDecision,
   ): Promise<{ startsPrevious: boolean; undoesRoutes: boolean; others: Fate[] }> {
     const { application } = this;
     const waits = verdict?.kind === "returns" && verdict.version !== undefined;
-    const answers = await this.launchers.each({ waits }, "report-failure", { name, application, verdict });
-    const missed = answers.flatMap(({ error }) => error ?? []);
+    const responses = await this.launchers.each({ waits }, "report-failure", { name, application, verdict });
+    const missed = responses.flatMap(({ error }) => error ?? []);
     for (const text of new Set(missed.map(({ message }) => message))) this.launchers.report({ text });
     if (missed.length > 0 && (waits || application !== undefined))
       this.tell(
@@ -150,9 +153,9 @@ export class UpdateStep {
         `these masters may still want the new version: ${missed.map(({ host }) => host).join(" ")}; deploy a good version soon`,
       );
     return {
-      startsPrevious: answers.some(({ result }) => result?.startsPrevious),
-      undoesRoutes: answers.some(({ result }) => result?.undoesRoutes),
-      others: [...(verdict?.others ?? []), ...answers.flatMap(({ result }) => result?.others ?? [])],
+      startsPrevious: responses.some(({ result }) => result?.startsPrevious),
+      undoesRoutes: responses.some(({ result }) => result?.undoesRoutes),
+      others: [...(verdict?.others ?? []), ...responses.flatMap(({ result }) => result?.others ?? [])],
     };
   }
 
@@ -161,8 +164,8 @@ export class UpdateStep {
     const aftermath = runs
       ? "the previous version runs on all replicas again, until the next deploy"
       : "the previous version does not run on all replicas either; the masters keep trying it";
-    const step = `failed; the previous version ${runs ? "runs again" : "does not run either"}`;
-    this.launchers.report({ text: `${name}: ${aftermath}`, aftermath, step: this.own(name, step) });
+    const phase = `failed; the previous version ${runs ? "runs again" : "does not run either"}`;
+    this.launchers.report({ text: `${name}: ${aftermath}`, aftermath, step: this.own(name, phase) });
   }
 
   /** Waits for the services that roll back, and says what runs. */
@@ -198,8 +201,8 @@ export class UpdateStep {
     this.launchers.report({ text: `${failed}: ${aftermath}`, aftermath });
   }
 
-  private own(service: string, step: string): string | undefined {
-    return service === this.name ? step : undefined;
+  private own(service: string, phase: string): string | undefined {
+    return service === this.name ? phase : undefined;
   }
 }
 

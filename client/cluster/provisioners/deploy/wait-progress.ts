@@ -1,14 +1,14 @@
 import type { ReplicaState, WaitEvent } from "../../../../machines/protocol/requests/waits";
-import type { StepEvent } from "../../../../machines/protocol/provisioner-events";
-import { REPLICA_STEPS } from "../../wait-lines";
+import type { ProvisionerEvent } from "../../../../machines/protocol/provisioner-events";
+import { REPLICA_PHASES } from "../../wait-lines";
 
 /** Turns the events of the wait for a service into provisioner events. */
 export class WaitProgress {
   private readonly states = new Map<string, ReplicaState>();
   /** Phases of the replicas that do not run yet. */
-  private readonly steps = new Map<string, string>();
+  private readonly phases = new Map<string, string>();
 
-  public eventOf(event: WaitEvent): StepEvent {
+  public eventOf(event: WaitEvent): ProvisionerEvent {
     const { text } = event;
     if (event.kind === "replica") return this.ofReplica(event);
     if (event.kind === "uncertified")
@@ -19,22 +19,22 @@ export class WaitProgress {
   }
 
   /** The phase of the service is that of the first replica that does not run. */
-  private ofReplica({ replica, state, of, text }: WaitEvent & { kind: "replica" }): StepEvent {
+  private ofReplica({ replica, state, of, text }: WaitEvent & { kind: "replica" }): ProvisionerEvent {
     if (state === "other") return { text };
     const hasEnded = state === "absent" && (this.states.get(replica) ?? "queued") !== "queued";
-    const own = hasEnded ? "has ended" : REPLICA_STEPS[state];
+    const own = hasEnded ? "has ended" : REPLICA_PHASES[state];
     this.states.set(replica, state);
-    if (own === undefined) this.steps.delete(replica);
-    else this.steps.set(replica, own);
+    if (own === undefined) this.phases.delete(replica);
+    else this.phases.set(replica, own);
     const count = [...this.states.values()].filter((one) => one === "running" || one === "completed").length;
-    const [first = "starting"] = this.steps.values();
-    const step =
+    const [first = "starting"] = this.phases.values();
+    const phase =
       count >= of
         ? "checking that it stays up"
         : count === 0
           ? first
           : `${first} (${count} of ${of} replicas run)`;
-    if (state === "completed") return { text, step, result: "completed" };
-    return { text, step, isRoutine: true, running: state === "running" ? replica : undefined };
+    if (state === "completed") return { text, step: phase, result: "completed" };
+    return { text, step: phase, isRoutine: true, running: state === "running" ? replica : undefined };
   }
 }

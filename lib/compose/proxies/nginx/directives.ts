@@ -2,7 +2,7 @@
 import { headersProblem } from "../../../task/properties/route-changes";
 import { brokenRule } from "../../../task/properties/route-checks";
 import type { MountedFile } from "../mounted-files";
-import type { Answer } from "../proxy-rule";
+import type { ProxyRoute } from "../proxy-rule";
 import { GuardRefusal, OWN_LOGIN, type Setting, settingOf } from "../settings";
 import { networksFrom } from "../values";
 
@@ -25,23 +25,27 @@ interface Directive {
  * @param ignore is called for each directive that only tunes nginx
  * @throws Refusal for any other that a route cannot express
  */
-export function withDirectives(before: Answer, file: MountedFile, ignore: (origin: Setting) => void): Answer {
-  let answer = before;
+export function withDirectives(
+  before: ProxyRoute,
+  file: MountedFile,
+  ignore: (origin: Setting) => void,
+): ProxyRoute {
+  let result = before;
   const allowed: string[] = [];
   for (const { words, origin } of directivesOf(file)) {
     const [name = "", first = "", second = ""] = words;
     const [, target] = /^(https?:.*)\$request_uri$/.exec(second.replace(/^\$scheme/, "https")) ?? [];
-    const headers = { ...answer.responseHeaders, [first]: second };
+    const headers = { ...result.responseHeaders, [first]: second };
     if (TUNING.test(name)) ignore(origin);
-    else if (name === "gzip") answer = { ...answer, compress: first === "on" };
+    else if (name === "gzip") result = { ...result, compress: first === "on" };
     else if (name === "allow") allowed.push(first === "all" ? "0.0.0.0/0" : first);
     else if (name === "deny" && first === "all")
-      answer = { ...answer, cidrs: networksFrom(allowed, origin, answer.cidrs) };
+      result = { ...result, cidrs: networksFrom(allowed, origin, result.cidrs) };
     else if (name === "add_header" && !second.includes("$") && !headersProblem(headers))
-      answer = { ...answer, responseHeaders: headers };
+      result = { ...result, responseHeaders: headers };
     else if (name === "return" && /^30[18]$/.test(first) && target && !brokenRule("redirectTo", target))
-      answer = {
-        ...answer,
+      result = {
+        ...result,
         redirectTo: target,
         redirectOrigin: origin,
         port: undefined,
@@ -53,7 +57,7 @@ export function withDirectives(before: Answer, file: MountedFile, ignore: (origi
         `the cluster's router cannot carry out this directive of nginx; remove it, or ${OWN_LOGIN} if it needs them`,
       );
   }
-  return answer;
+  return result;
 }
 
 function* directivesOf({ text, tree }: MountedFile): Iterable<Directive> {

@@ -1,7 +1,7 @@
 /** The files with which nginx-proxy guards and configures a host. */
 import { createHash } from "node:crypto";
 import type { MountedFile } from "../mounted-files";
-import type { Answer, Surroundings } from "../proxy-rule";
+import type { ProxyRoute, Surroundings } from "../proxy-rule";
 import { orLogin, GuardRefusal, OWN_LOGIN, Refusal, type Setting, settingOf } from "../settings";
 import { networksFrom, usersFrom } from "../values";
 import { withDirectives } from "./directives";
@@ -63,7 +63,7 @@ export class HostFiles {
    * @param internal the variable `NETWORK_ACCESS`, if it keeps the internet out
    * @throws Refusal
    */
-  public applyTo(route: Answer, host: string, path: string, internal?: Setting): Answer {
+  public applyTo(route: ProxyRoute, host: string, path: string, internal?: Setting): ProxyRoute {
     const place = `${host}_${createHash("sha1").update(path).digest("hex")}`;
     const first = (folder: string, ...names: string[]) =>
       names.flatMap((name) => this.byName.get(folder + name) ?? []).slice(0, 1);
@@ -76,7 +76,7 @@ export class HostFiles {
       ...networks,
     ];
     const [login] = first("htpasswd/", place, host);
-    const guarded: Answer = {
+    const guarded: ProxyRoute = {
       ...route,
       htpasswd: login && usersFrom(login.text.split("\n"), settingOf("htpasswd", login.tree)),
       cidrs: internal && networks.length === 0 ? networksFrom(INTERNAL, internal) : undefined,
@@ -88,7 +88,7 @@ export class HostFiles {
         origin,
         "the cluster's router has its own limits, and takes uploads of any size",
       );
-    return files.reduce((answer, file) => withDirectives(answer, file, ignore), guarded);
+    return files.reduce((result, file) => withDirectives(result, file, ignore), guarded);
   }
 }
 

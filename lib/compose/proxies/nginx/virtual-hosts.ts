@@ -97,11 +97,11 @@ function rulesOf(group: readonly Location[], nginx: Nginx): ProxyRule[] {
     ...(hasTls && { requestHeaders: { "X-Forwarded-Ssl": "on" } }),
     ...(hasTls && strictTransport(variables.get("hsts") ?? common.get("hsts"))),
   };
-  const answer = () => files.applyTo(route, host, path, internal);
+  const routeFor = () => files.applyTo(route, host, path, internal);
   // Rules with the same origin count as one, but each location has an answer of its own.
-  const rule = { service, origin: { ...origin }, hasTls, priority: path.length, answer };
+  const rule = { service, origin: { ...origin }, hasTls, priority: path.length, routeFor };
   // nginx chooses the host first, so its other paths do not go to a wildcard or to the default host.
-  const rest = { origin, hasTls, priority: 0, isSpare: true, answer: () => undefined };
+  const rest = { origin, hasTls, priority: 0, isSpare: true, routeFor: () => undefined };
   const hosts = host === common.get("default_host")?.value.toLowerCase() ? [host, undefined] : [host];
   return hosts.flatMap((name) => [
     { ...rule, rank: hostRank(name), match: { host: name, path } },

@@ -5,7 +5,7 @@ import type { ComposeService } from "../../planning/service";
 import type { Surroundings } from "../proxy-rule";
 import { isWritten, listOf, orLogin, orRoutes, Refusal, type Setting, Settings } from "../settings";
 import { portFrom } from "../values";
-import type { Step } from "./middlewares";
+import type { ChainEntry } from "./middlewares";
 
 /** The labels of a service without `traefik.`, or without a service the settings of the file provider. */
 export interface Source {
@@ -14,7 +14,7 @@ export interface Source {
 }
 
 /** Chains may contain each other. */
-const MOST_STEPS = 100;
+const MOST_MIDDLEWARES = 100;
 
 /** The middlewares and services of all sources. */
 export class Definitions {
@@ -43,15 +43,15 @@ export class Definitions {
    *
    * @throws Refusal if one has two definitions, or there are too many
    */
-  public steps(lists: readonly Setting[], from: Source): { steps: Step[]; missing?: Refusal } {
-    const found: { steps: Step[]; missing?: Refusal } = { steps: [] };
+  public chain(lists: readonly Setting[], from: Source): { chain: ChainEntry[]; missing?: Refusal } {
+    const found: { chain: ChainEntry[]; missing?: Refusal } = { chain: [] };
     let count = 0;
     const add = (list: Setting, { service }: Source) => {
       for (const name of listOf(list)) {
-        if (++count > MOST_STEPS)
+        if (++count > MOST_MIDDLEWARES)
           throw new Refusal(
             list,
-            `a router must have at most ${MOST_STEPS} middlewares; look for a chain that contains itself`,
+            `a router must have at most ${MOST_MIDDLEWARES} middlewares; look for a chain that contains itself`,
           );
         const definition = this.middleware(name, list, service);
         if (definition === undefined)
@@ -62,7 +62,7 @@ export class Definitions {
         for (const [kind, options] of definition?.settings.sections() ?? []) {
           const origin = options.find(/./) ?? (options.first as Setting);
           if (kind === "chain") for (const inner of options.all) add(inner, definition as Source);
-          else found.steps.push({ kind, options, origin });
+          else found.chain.push({ kind, options, origin });
         }
       }
     };

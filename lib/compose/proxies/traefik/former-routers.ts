@@ -8,7 +8,7 @@ import { GuardRefusal, orRefusal, Refusal, type Setting, Settings, unlessRefused
 import { configurationOf } from "./configuration";
 import { Definitions, type Source } from "./definitions";
 import { EntryPoints } from "./entry-points";
-import { answerAfter, mayBeLogin, type Step } from "./middlewares";
+import { routeAfter, mayBeLogin, type ChainEntry } from "./middlewares";
 import { Provider } from "./provider";
 import { matchesOf } from "./rule";
 
@@ -43,8 +43,8 @@ interface Reading {
 /** A service without a router gets the default one, behind the middlewares of the entry points. */
 function routersOf({ service, settings }: Source): Settings[] {
   const routers = [...settings.below("http.routers").sections().values()];
-  const asks = service && settings.find(/^(?:enable$|http\.services\.)/);
-  return routers.length > 0 || !asks ? routers : [new Settings([{ ...asks, key: "" }])];
+  const request = service && settings.find(/^(?:enable$|http\.services\.)/);
+  return routers.length > 0 || !request ? routers : [new Settings([{ ...request, key: "" }])];
 }
 
 function rulesOf(router: Settings, source: Source, { around, definitions, points }: Reading): ServiceRule[] {
@@ -55,8 +55,8 @@ function rulesOf(router: Settings, source: Source, { around, definitions, points
     ...(entrances instanceof Refusal ? [] : entrances.flatMap(({ middlewares }) => middlewares)),
     ...router.below("middlewares").all,
   ];
-  const found = unlessRefused(() => definitions.steps(lists, source));
-  const { steps = [], missing } = found ?? {};
+  const found = unlessRefused(() => definitions.chain(lists, source));
+  const { chain = [], missing } = found ?? {};
   const hasTls =
     router.has("tls") || (!(entrances instanceof Refusal) && entrances.some((one) => one.hasTls));
   const hasTwin = routersOf(source).some(
@@ -68,7 +68,7 @@ function rulesOf(router: Settings, source: Source, { around, definitions, points
   const [rule, origin] = [router.get("rule"), (lists.at(-1) ?? (router.first as Setting)).name];
   const taskPort = Number(settings.get("loadbalancer.server.port")?.value) || undefined;
   return ((rule && unlessRefused(() => matchesOf(rule))) ?? [EVERYTHING]).flatMap((match) => {
-    const { guards, taskPath } = effectOf(steps, match, around);
+    const { guards, taskPath } = effectOf(chain, match, around);
     const common = { service, origin, taskPort };
     return [
       { ...common, requests: requestsFor(match, taskPath), guards: { ...(isUnread && UNREAD), ...guards } },
@@ -83,23 +83,23 @@ function rulesOf(router: Settings, source: Source, { around, definitions, points
 
 /** Each middleware is read alone, so that one that the routers lack hides no other. */
 function effectOf(
-  steps: readonly Step[],
+  chain: readonly ChainEntry[],
   requests: Match,
   { files }: Surroundings,
 ): { guards: Guards; taskPath?: string } {
-  const answer = (some: readonly Step[]) =>
-    unlessRefused(() => answerAfter(some, { requests, files, hasTls: true, hasService: true }));
-  const ofKind = (kind: RegExp): Step[] => steps.filter((step) => kind.test(step.kind));
-  const lists = answer(ofKind(/^ip\w+list$/));
-  const limits = answer(ofKind(/^ratelimit$/));
+  const routeOf = (some: readonly ChainEntry[]) =>
+    unlessRefused(() => routeAfter(some, { requests, files, hasTls: true, hasService: true }));
+  const ofKind = (kind: RegExp): ChainEntry[] => chain.filter((entry) => kind.test(entry.kind));
+  const lists = routeOf(ofKind(/^ip\w+list$/));
+  const limits = routeOf(ofKind(/^ratelimit$/));
   return {
-    taskPath: answer(ofKind(/prefix$/))?.taskPath,
+    taskPath: routeOf(ofKind(/prefix$/))?.taskPath,
     guards: {
       ...(lists ? guardsOf(lists) : UNREAD),
       ...(limits ? guardsOf(limits) : { limits: [{}] }),
-      ...(steps.some(({ kind }) => /auth/.test(kind))
+      ...(chain.some(({ kind }) => /auth/.test(kind))
         ? { hasPassword: true }
-        : steps.some(({ kind }) => mayBeLogin(kind)) && UNREAD),
+        : chain.some(({ kind }) => mayBeLogin(kind)) && UNREAD),
     },
   };
 }

@@ -1,6 +1,6 @@
 /** The middleware `headers`: https://doc.traefik.io/traefik/middlewares/http/headers/ */
 import { headersProblem } from "../../../task/properties/route-changes";
-import type { Answer } from "../proxy-rule";
+import type { ProxyRoute } from "../proxy-rule";
 import { isWritten, orRoutes, Refusal, type Setting, type Settings } from "../settings";
 
 /** The header of each option. A switch has a fixed value. */
@@ -28,7 +28,7 @@ const KNOWN = new RegExp(
  *
  * @throws Refusal for options that do more than set a header
  */
-export function withHeaders(before: Answer, options: Settings, host: string | undefined): Answer {
+export function withHeaders(before: ProxyRoute, options: Settings, host: string | undefined): ProxyRoute {
   const cors = options.find(/^accesscontrol/);
   if (cors !== undefined)
     throw new Refusal(

@@ -4,7 +4,7 @@ import { redirectTarget } from "../../../task/properties/task-route";
 import { own } from "../../reading/tree";
 import type { Match } from "../matches";
 import type { MountedFiles } from "../mounted-files";
-import type { Answer } from "../proxy-rule";
+import type { ProxyRoute } from "../proxy-rule";
 import { orLogin, orRoutes, OWN_LOGIN, OWN_ROUTES, Refusal, type Setting, type Settings } from "../settings";
 import { networksFrom, pathFrom, usersFrom } from "../values";
 import { withHeaders } from "./headers";
@@ -12,7 +12,7 @@ import { withRateLimits } from "./rate-limit";
 import { redirectionOf } from "./redirect-regex";
 
 /** One middleware. */
-export interface Step {
+export interface ChainEntry {
   /** In lower case, like `stripprefix`. */
   readonly kind: string;
   readonly options: Settings;
@@ -29,7 +29,7 @@ export interface Passage {
 }
 
 /** Gives the properties that a middleware changes. */
-type Middleware = (step: Step, before: Answer, passage: Passage) => Answer;
+type Middleware = (entry: ChainEntry, before: ProxyRoute, passage: Passage) => ProxyRoute;
 
 const allowList: Middleware = ({ options, origin }, { cidrs }) => {
   const strategy = options.find(/^(?:ipstrategy|usexforwardedfor)/);
@@ -106,7 +106,7 @@ const MIDDLEWARES: Readonly<Record<string, Middleware>> = {
   },
 };
 
-function refuseAfterChange(origin: Setting, { taskPath }: Answer): void {
+function refuseAfterChange(origin: Setting, { taskPath }: ProxyRoute): void {
   if (taskPath !== undefined)
     throw orRoutes(origin, "it follows a middleware that changes the path; put it before that one");
 }
@@ -117,7 +117,7 @@ export function mayBeLogin(kind: string): boolean {
 }
 
 /** @throws Refusal if the routers have nothing like this middleware */
-export function middlewareOf({ kind, origin }: Step): Middleware {
+export function middlewareOf({ kind, origin }: ChainEntry): Middleware {
   const found = own(MIDDLEWARES, kind);
   if (found !== undefined) return found;
   if (kind === "buffering")
@@ -135,16 +135,16 @@ export function middlewareOf({ kind, origin }: Step): Middleware {
 }
 
 /** @throws Refusal for the first middleware that cannot be carried out */
-export function answerAfter(steps: readonly Step[], passage: Passage): Answer {
-  const answer = steps.reduce<Answer>(
-    (before, step) => ({ ...before, ...middlewareOf(step)(step, before, passage) }),
+export function routeAfter(chain: readonly ChainEntry[], passage: Passage): ProxyRoute {
+  const route = chain.reduce<ProxyRoute>(
+    (before, entry) => ({ ...before, ...middlewareOf(entry)(entry, before, passage) }),
     {},
   );
-  return answer.redirectTo === undefined ? answer : { ...answer, taskPath: undefined };
+  return route.redirectTo === undefined ? route : { ...route, taskPath: undefined };
 }
 
 /** Whether a middleware redirects all requests from HTTP to HTTPS. */
-export function isUpgrade({ kind, options }: Step): boolean {
+export function isUpgrade({ kind, options }: ChainEntry): boolean {
   const value = (key: string) => options.get(key)?.value ?? "";
   if (kind === "redirectregex")
     return (

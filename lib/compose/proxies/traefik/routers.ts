@@ -4,7 +4,7 @@ import { OWN_ROUTES, Refusal, type Setting, Settings } from "../settings";
 import { type Configuration, configurationOf } from "./configuration";
 import { Definitions, type Source } from "./definitions";
 import { type Entrance, EntryPoints } from "./entry-points";
-import { answerAfter, isUpgrade, middlewareOf, type Step } from "./middlewares";
+import { routeAfter, isUpgrade, middlewareOf, type ChainEntry } from "./middlewares";
 import { Provider } from "./provider";
 import { matchesOf } from "./rule";
 
@@ -126,9 +126,9 @@ class Routers {
       );
     // A misspelt label may be that of a login.
     settings.below("http").only(/^(?:routers|services|middlewares|serverstransports)(?:$|\.)/);
-    const asks = settings.find(/^(?:enable$|http\.services\.)/);
-    if (routers.length > 0 || !service || service === this.around.proxy || stream || !asks) return routers;
-    return [new Settings([{ ...asks, key: "" }])];
+    const request = settings.find(/^(?:enable$|http\.services\.)/);
+    if (routers.length > 0 || !service || service === this.around.proxy || stream || !request) return routers;
+    return [new Settings([{ ...request, key: "" }])];
   }
 
   private rulesOf(settings: Settings, source: Source): ProxyRule[] {
@@ -158,23 +158,23 @@ class Routers {
   }
 
   private isForHttp(settings: Settings, source: Source): boolean {
-    const { steps, missing } = this.definitions.steps(settings.below("middlewares").all, source);
-    const upgrades = missing === undefined && steps.length > 0 && steps.every(isUpgrade);
+    const { chain, missing } = this.definitions.chain(settings.below("middlewares").all, source);
+    const upgrades = missing === undefined && chain.length > 0 && chain.every(isUpgrade);
     return upgrades && source.settings.find(/^http\.routers\.[^.]+\.tls/) !== undefined;
   }
 
   /** Whether a router that leads to the proxy itself is there for a redirect, and not for its dashboard. */
   private onlyRedirects(settings: Settings, source: Source): boolean {
     if (/^(?!noop@).*@internal$/.test(settings.get("service")?.value ?? "")) return false;
-    const { steps } = this.definitions.steps(settings.below("middlewares").all, source);
-    return steps.some(({ kind }) => kind.startsWith("redirect"));
+    const { chain } = this.definitions.chain(settings.below("middlewares").all, source);
+    return chain.some(({ kind }) => kind.startsWith("redirect"));
   }
 
-  private stepsAt(
+  private chainAt(
     { hasTls, middlewares }: Entrance,
     { settings, source, backend: { service } }: Router,
-  ): { steps: Step[]; missing?: Refusal } {
-    const { steps, missing } = this.definitions.steps(
+  ): { chain: ChainEntry[]; missing?: Refusal } {
+    const { chain, missing } = this.definitions.chain(
       [...middlewares, ...settings.below("middlewares").all],
       source,
     );
@@ -187,20 +187,20 @@ class Routers {
         missing.setting,
         "it is not needed where a router with tls has the same requests: HTTP is redirected to HTTPS",
       );
-    for (const step of steps) this.around.attempt(service, () => middlewareOf(step));
-    return { steps, missing };
+    for (const entry of chain) this.around.attempt(service, () => middlewareOf(entry));
+    return { chain, missing };
   }
 
   private rulesAt(entrance: Entrance, router: Router): ProxyRule[] {
     const [{ hasTls }, { settings, rule, backend }, { service }] = [entrance, router, router.backend];
-    const { steps, missing } = this.stepsAt(entrance, router);
+    const { chain, missing } = this.chainAt(entrance, router);
     // A router for the redirect is often on all entry points, with the same rule as the real one.
-    const yields = !settings.has("tls") && steps.length === 1 && steps[0]?.kind === "redirectscheme";
-    const upgrades = !hasTls && steps.some(isUpgrade);
+    const yields = !settings.has("tls") && chain.length === 1 && chain[0]?.kind === "redirectscheme";
+    const upgrades = !hasTls && chain.some(isUpgrade);
     if (upgrades) this.upgrades.push({ service, origin: rule });
-    const answer: ProxyRule["answer"] = (requests) => {
+    const routeFor: ProxyRule["routeFor"] = (requests) => {
       if (missing !== undefined) throw missing;
-      const found = answerAfter(steps, {
+      const found = routeAfter(chain, {
         requests,
         hasTls,
         hasService: service !== undefined,
@@ -220,11 +220,11 @@ class Routers {
       service,
       origin: rule,
       hasTls,
-      answer,
+      routeFor,
       // A route serves both protocols, and redirects HTTP to HTTPS.
       rank: hasTls ? 1 : 0,
       priority: (Number(settings.get("priority")?.value) || rule.value.length) - (yields && hasTls ? 0.5 : 0),
-      parts: steps.flatMap(({ kind, options }) => (kind === "stripprefix" ? options.list("prefixes") : [])),
+      parts: chain.flatMap(({ kind, options }) => (kind === "stripprefix" ? options.list("prefixes") : [])),
       isSpare: upgrades || yields || missing !== undefined,
     };
     return matchesOf(rule).map((match) => ({ ...common, match }));

@@ -111,7 +111,7 @@ function frontend(labels: Settings, name: string): Setting[] {
       labels.all.slice(0, 1).map((one) => ({ ...one, key: "service", value: "" })),
     );
   const { text, changes } = ruleFromV1(rule);
-  const steps = [
+  const chain = [
     ...middleware(own.all.filter(({ key }) => !/^(?:rule|priority|entrypoints|passhostheader)$/i.test(key))),
     ...changes,
   ];
@@ -122,10 +122,10 @@ function frontend(labels: Settings, name: string): Setting[] {
   return [
     ...within(`http.routers.${name}`, [
       ...[set("rule", text), set("service", name), set("priority", String(rule.value.length))],
-      ...(steps.length > 0 ? [set("middlewares", name)] : []),
+      ...(chain.length > 0 ? [set("middlewares", name)] : []),
       ...own.all.filter(({ key }) => /^(?:priority|entrypoints)$/i.test(key)),
     ]),
-    ...within(`http.middlewares.${name}`, steps),
+    ...within(`http.middlewares.${name}`, chain),
     ...within(`http.services.${name}.loadbalancer`, [
       set("server.scheme", "http"),
       ...backend.map((one) => renamed(one, SERVICE)),

@@ -19,7 +19,7 @@ import {
 } from "../../../contracts/lookup/image-configuration";
 import { fullName, parseImageName } from "../../../contracts/image-name";
 import { storedImages, storedLogins } from "../../../contracts/lookup/local-builders";
-import { askRegistry } from "../../../contracts/lookup/registry";
+import { fetchConfiguration } from "../../../contracts/lookup/registry";
 import { converse } from "../../../contracts/lookup/requests";
 
 /** The file of a project with the results of all lookups. */
@@ -149,20 +149,20 @@ export class ImageCatalog {
     const { images, registries } = this.memory;
     const names = all.filter((name) => !images.has(name));
     const registryOf = (name: string) => parseImageName(name).registry;
-    const asked = names.filter((name) => !registries.has(registryOf(name)));
+    const queried = names.filter((name) => !registries.has(registryOf(name)));
     const loginFor = storedLogins(this.env);
-    const answers = converse(
-      asked.map((name) => askRegistry(parseImageName(name), loginFor)),
+    const responses = converse(
+      queried.map((name) => fetchConfiguration(parseImageName(name), loginFor)),
       this.env,
     );
-    const answerFor = (name: string) =>
-      (answers[asked.indexOf(name)] ?? registries.get(registryOf(name))) as ImageConfiguration;
-    const failed = names.filter((name) => answerFor(name).unread);
+    const responseFor = (name: string) =>
+      (responses[queried.indexOf(name)] ?? registries.get(registryOf(name))) as ImageConfiguration;
+    const failed = names.filter((name) => responseFor(name).unread);
     const stored = storedImages(failed, this.env);
     for (const name of names) {
-      const [local, answer] = [stored.get(name), answerFor(name)];
-      images.set(name, local ? { ...local, isLocal: true } : answer);
-      if (answer.isSilent) registries.set(registryOf(name), answer);
+      const [local, response] = [stored.get(name), responseFor(name)];
+      images.set(name, local ? { ...local, isLocal: true } : response);
+      if (response.isSilent) registries.set(registryOf(name), response);
     }
     for (const name of all) this.added.set(name, images.get(name) as ImageConfiguration);
   }

@@ -20,18 +20,18 @@ export function cachedDigests(
 ): Map<string, FileDigest> {
   const known =
     cache === undefined ? undefined : attempt(() => new Map(readJson<[string, FileDigest][]>(cache)));
-  const [digests, kept] = [new Map<string, FileDigest>(), new Map<string, FileDigest>()];
+  const [digests, cached] = [new Map<string, FileDigest>(), new Map<string, FileDigest>()];
   const settled = Date.now() - SETTLED_MS;
   for (const { path, kind, size, inode, changedAt } of entries) {
     if (kind === "folder" || kind === "link") continue;
     const key = `${inode} ${size} ${changedAt} ${path}`;
     const digest = known?.get(key) ?? digestOf(join(source, path));
     digests.set(path, digest);
-    if (changedAt < settled) kept.set(key, digest);
+    if (changedAt < settled) cached.set(key, digest);
   }
-  if (cache !== undefined && [...kept.keys()].some((key) => !known?.has(key))) {
+  if (cache !== undefined && [...cached.keys()].some((key) => !known?.has(key))) {
     fs.mkdirSync(dirname(cache), { recursive: true });
-    fs.writeFileSync(cache, JSON.stringify([...kept]), { mode: 0o600 });
+    fs.writeFileSync(cache, JSON.stringify([...cached]), { mode: 0o600 });
   }
   return digests;
 }

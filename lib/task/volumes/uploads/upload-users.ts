@@ -70,5 +70,5 @@ export function useUploads(
 export function mountedUploads(task: Mounting): MountedUploads | undefined {
   const uploads = uploadsOf(task).map(({ upload }) => upload);
   // All volumes of a task are on one agent.
-  return uploads[0] && { ...uploads[0].stepInput, folders: uploads.map(({ path }) => path) };
+  return uploads[0] && { ...uploads[0].provisionerInput, folders: uploads.map(({ path }) => path) };
 }

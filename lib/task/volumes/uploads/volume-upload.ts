@@ -19,7 +19,7 @@ import { bundlesFolder } from "../../../machine/programs";
 import { sha256 } from "../../../contracts/hash";
 import { terraformLiteral } from "../../../private/terraform-literal";
 import { withMetadata } from "../../../private/with-metadata";
-import { localStep, stepAccess } from "../../../ssh/provisioner";
+import { localProvisioner, provisionerAccess } from "../../../ssh/provisioner";
 import type { MountedUploads } from "../../../contracts/deploy-provisioners";
 import { instanceIdOf } from "../../../ssh/mesos-host";
 import type { IVolume } from "../volume";
@@ -137,9 +137,9 @@ export class VolumeUpload extends Construct {
   }
 
   /** The input with which a provisioner uploads it. The time of the plan tells one deploy from the next. */
-  public get stepInput(): MountedUploads {
+  public get provisionerInput(): MountedUploads {
     return {
-      access: stepAccess(this.agent.ssh, [this.agent.machine]),
+      access: provisionerAccess(this.agent.ssh, [this.agent.machine]),
       folders: [this.path],
       run: "${plantimestamp()}",
     };
@@ -164,7 +164,7 @@ export class VolumeUpload extends Construct {
   }
 
   private run(verb: "upload" | "settle"): LocalExecProvisioner {
-    return localStep(this, "upload-files", { ...this.stepInput, verb });
+    return localProvisioner(this, "upload-files", { ...this.provisionerInput, verb });
   }
 
   private write(folder: string): void {

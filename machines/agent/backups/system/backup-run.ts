@@ -14,7 +14,7 @@ import { nodeClock } from "../../../runtime/system/node-clock";
 import type { Finished } from "../../../runtime/system/ports";
 import { expired } from "../retention";
 import { sendHeartbeat } from "./heartbeat";
-import { type Job, requireCopies, ROOT, RUN, useRole } from "./job";
+import { type Job, requireCopyService, ROOT, RUN, useRole } from "./job";
 import { noteFailedStream, refuseAnotherStream } from "./long-pause";
 import { run } from "./programs";
 import { Locked, outputOf, Restic } from "./restic";
@@ -40,7 +40,7 @@ export class BackupRun {
   private readonly restic = new Restic();
   private readonly archive: string;
   /** The open lock file of this agent. Its backups run one at a time, so that it needs space for one copy only. */
-  private turn = -1;
+  private lockDescriptor = -1;
   private copy?: VolumeCopy;
   /** When the last stream began, in milliseconds since 1970. */
   private streamedAt?: number;
@@ -52,8 +52,8 @@ export class BackupRun {
 
   /** @throws Error if no whole backup was stored, or old ones were not deleted */
   public async run(): Promise<void> {
-    requireCopies();
-    this.turn = openSync(`${RUN}/lock`, "w");
+    requireCopyService();
+    this.lockDescriptor = openSync(`${RUN}/lock`, "w");
     if (!(await this.flock("--nonblock"))) console.log("waiting for another backup on this agent");
     await this.flock();
     await useRole(startIn(process.env));
@@ -93,7 +93,7 @@ export class BackupRun {
       ...["--host", job.cluster, "--tag", [...own, `origin:${copy.origin}`, ...order, ...images].join()],
     ];
     const { result, problem } = await copy.read((file) =>
-      copy.isStream ? this.sparingRoom(restic.run(args, file)) : restic.run(args, file),
+      copy.isStream ? this.guardFreeSpace(restic.run(args, file)) : restic.run(args, file),
     );
     const { snapshot_id: id, total_bytes_processed: bytes = 0 } = summaryOf(result);
     const isWhole = problem === undefined && !isCutOff({ tags: [SEALED], bytes });
@@ -118,7 +118,7 @@ export class BackupRun {
   }
 
   /** Waits for restic, and stops it if it is about to fill the disk of a repository on this agent. */
-  private async sparingRoom(storing: Promise<Finished>): Promise<Finished> {
+  private async guardFreeSpace(storing: Promise<Finished>): Promise<Finished> {
     const folder = repositoryFolder(process.env.RESTIC_REPOSITORY ?? "");
     if (folder === undefined) return storing;
     for (;;) {
@@ -174,7 +174,7 @@ export class BackupRun {
   }
 
   private async flock(...options: string[]): Promise<boolean> {
-    return (await run("flock", [...options, "0"], this.turn)).code === 0;
+    return (await run("flock", [...options, "0"], this.lockDescriptor)).code === 0;
   }
 
   private async note(result: "ok" | "failed"): Promise<void> {

@@ -1,6 +1,6 @@
 /** Finds out for a deploy whether a job can store backups. It pauses no task, and runs outside of Mesos. */
 import { parseJson, type TaskInfo } from "../../../runtime/model/definition";
-import { jobOf, requireCopies, useRole } from "./job";
+import { jobOf, requireCopyService, useRole } from "./job";
 import { forgetFailedStream } from "./long-pause";
 import { Restic } from "./restic";
 
@@ -21,13 +21,13 @@ export async function check(definition: string): Promise<void> {
     if (hidden !== "") secrets.push([name, hidden]);
   }
   try {
-    requireCopies();
+    requireCopyService();
     forgetFailedStream(job);
     await useRole(spec, `${job.name}.${process.pid}`);
     const restic = new Restic();
     await restic.prepare(job);
     // The file is the lock that this takes. Another restic's lock only delays a backup.
-    const { code, stderr } = await restic.ask(["cat", "config"]);
+    const { code, stderr } = await restic.runWithTimeout(["cat", "config"]);
     if (code === 0 ? stderr.includes("unlocking") : !stderr.includes("already locked"))
       throw new Error(`restic can read the repository, but cannot write or delete there: ${stderr.trim()}`);
   } catch (error) {

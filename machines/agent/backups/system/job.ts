@@ -10,7 +10,7 @@ export const ROOT = "/opt/cdktf-mesos";
 export const RUN = "/run/mesos-backups";
 
 /** @throws Error if that unit does not run */
-export function requireCopies(): void {
+export function requireCopyService(): void {
   if (!existsSync(`${RUN}/socket`))
     throw new Error("the agent does not copy volumes; see there: systemctl status mesos-backups");
 }

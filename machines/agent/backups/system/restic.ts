@@ -7,7 +7,7 @@ import { type Job, RUN } from "./job";
 import { run, start, type Started } from "./programs";
 
 /** How long the repository may take to answer at all, in seconds. restic 0.17 and newer would try for 15 minutes. */
-const ANSWER_SEC = 120;
+const RESPONSE_SEC = 120;
 
 /** Age at which restic takes the lock of any host for stale, in seconds. A restic that runs renews its lock every five minutes. */
 const STALE_SEC = 1800;
@@ -65,14 +65,14 @@ export class Restic {
 
   /** Creates the repository if there is none. @throws Error if it cannot be opened */
   public async prepare({ delaySec }: Job): Promise<void> {
-    const open = () => this.ask(["--no-lock", "cat", "config"]);
+    const open = () => this.runWithTimeout(["--no-lock", "cat", "config"]);
     const first = await open();
     if (first.code === 0) return;
     if (first.stderr.includes("wrong password"))
       throw new Lasting(`the repository exists, but has another 'password': ${first.stderr.trim()}`);
     await nodeClock.sleep(delaySec);
     // The deploy may check several jobs of this agent at once. restic refuses to create a repository that exists.
-    const created = await this.ask(["init"], ["flock", `${RUN}/creation`]);
+    const created = await this.runWithTimeout(["init"], ["flock", `${RUN}/creation`]);
     if (created.code === 0)
       return console.log(
         "created the repository; keep its password in a safe place, as no backup can be read without it",
@@ -85,13 +85,13 @@ export class Restic {
   }
 
   /** Runs a restic that has little to do. @throws Lasting if the repository does not answer */
-  public async ask(args: readonly string[], before: readonly string[] = []): Promise<Finished> {
-    const limit = ["timeout", "--kill-after=5", `${ANSWER_SEC}`];
+  public async runWithTimeout(args: readonly string[], before: readonly string[] = []): Promise<Finished> {
+    const limit = ["timeout", "--kill-after=5", `${RESPONSE_SEC}`];
     const [program = "", ...rest] = [...before, ...limit, "restic", ...args];
     const ended = await run(program, rest);
     if (ended.code !== 124) return ended;
     throw new Lasting(
-      `restic cannot open the repository within ${ANSWER_SEC} s; check 'repository', and that its server is up: ${ended.stderr.slice(0, 500)}`,
+      `restic cannot open the repository within ${RESPONSE_SEC} s; check 'repository', and that its server is up: ${ended.stderr.slice(0, 500)}`,
     );
   }
 

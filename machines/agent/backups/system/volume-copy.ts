@@ -18,16 +18,16 @@ export interface VolumeCopy {
 
 /** @throws Error with the agent's reason, if it makes no copy */
 export async function copyOf({ folder, resource }: Job): Promise<VolumeCopy> {
-  const answer = new Answer(connect(`${RUN}/socket`));
-  answer.socket.write(`${folder} ${resource}\n`);
-  const [, id, origin] = (await answer.next(/^identity (\S+) (\S+)$/)) ?? [];
-  const [, kind, path] = (await answer.next(/^(lent|piped) (\/.*)$/)) ?? [];
+  const response = new CopyResponse(connect(`${RUN}/socket`));
+  response.socket.write(`${folder} ${resource}\n`);
+  const [, id, origin] = (await response.next(/^identity (\S+) (\S+)$/)) ?? [];
+  const [, kind, path] = (await response.next(/^(lent|piped) (\/.*)$/)) ?? [];
   if (id === undefined || origin === undefined || path === undefined)
-    throw new Error(`the agent has made no copy: ${answer.messages}`);
+    throw new Error(`the agent has made no copy: ${response.messages}`);
   const file = openSync(path, "r");
   if (kind === "piped") return { id, origin, isStream: true, read: readPipe, close: () => undefined };
   // The agent now removes the name of the file.
-  answer.socket.destroy();
+  response.socket.destroy();
   return { id, origin, isStream: false, read: readFile, close: () => closeSync(file) };
 
   async function readFile<T>(reader: (file: number) => Promise<T>): Promise<{ result: T }> {
@@ -39,16 +39,16 @@ export async function copyOf({ folder, resource }: Job): Promise<VolumeCopy> {
     const reading = reader(file);
     // The tasks must go on as soon as the reader has ended, so only that keeps the pipe open.
     closeSync(file);
-    answer.socket.write("opened\n");
-    const end = answer.next(/^complete$/);
+    response.socket.write("opened\n");
+    const end = response.next(/^complete$/);
     // A run that fails must not end before the agent has resumed the tasks either.
     const result = await reading.finally(() => end);
-    return { result, problem: (await end) === undefined ? answer.messages : undefined };
+    return { result, problem: (await end) === undefined ? response.messages : undefined };
   }
 }
 
 /** The lines of `lend`, with its errors among them. */
-class Answer {
+class CopyResponse {
   private readonly lines: AsyncIterator<string>;
   private readonly others: string[] = [];
 

@@ -71,10 +71,12 @@ async function receive({ wire, warn, site, request }: Session, source: Source): 
   const [{ root }, { mounts }] = [staging, site];
   const databases = request.force ? undefined : new DatabaseGuard(site);
   const inner = mounts.filter(({ path }) => liesIn(path, root)).map(({ origin }) => origin);
-  const identity = site.isKept(root) ? [originOf(root, mounts), ...inner].join("\0") : String(process.pid);
+  const identity = site.isPersistent(root)
+    ? [originOf(root, mounts), ...inner].join("\0")
+    : String(process.pid);
   await wire.send({ identity } satisfies Ready);
-  const requireRoom = roomGuard(site);
-  let unkept: string | undefined;
+  const requireFreeSpace = freeSpaceGuard(site);
+  let outsideVolumes: string | undefined;
   await staging.write(paced(wire.pieces()), (entry, path, folder) => {
     const barred = site.barred?.(path);
     if (barred !== undefined) throw new Error(`it is ${barred}`);
@@ -83,8 +85,8 @@ async function receive({ wire, warn, site, request }: Session, source: Source): 
         "it is mounted as a single file; change its source and deploy, or stop the service first if it is in a volume",
       );
     databases?.allow(path);
-    requireRoom(entry, path, folder);
-    if (!site.isKept(path)) unkept ??= site.isKept(root) ? path : root;
+    requireFreeSpace(entry, path, folder);
+    if (!site.isPersistent(path)) outsideVolumes ??= site.isPersistent(root) ? path : root;
   });
   const confirm = () => {
     site.confirm();
@@ -96,8 +98,8 @@ async function receive({ wire, warn, site, request }: Session, source: Source): 
   confirm();
   staging.commit();
   staging.discard();
-  if (unkept !== undefined)
-    warn(`${site.shown(unkept)} is not in a volume, so the copy is lost when the task restarts`);
+  if (outsideVolumes !== undefined)
+    warn(`${site.shown(outsideVolumes)} is not in a volume, so the copy is lost when the task restarts`);
   await wire.send({} satisfies Done);
 }
 
@@ -107,30 +109,30 @@ async function replace({ wire, site, request }: Session, source: Source): Promis
   const replacement = new Replacement(site, bytesOf(request.path), source, request);
   await replacement.awaitUnused();
   await wire.send({ identity: originOf(replacement.root, site.mounts) } satisfies Ready);
-  await replacement.write(paced(wire.pieces()), roomGuard(replacement.outer));
+  await replacement.write(paced(wire.pieces()), freeSpaceGuard(replacement.outer));
   await wire.send("staged");
   await wire.receive<"commit">();
   await wire.send({ kept: replacement.commit() } satisfies Done);
 }
 
 /** Refuses a file before it fills the disk, which would also fail the writes of tasks. */
-function roomGuard({ tree }: Site): Guard {
+function freeSpaceGuard({ tree }: Site): Guard {
   let unchecked = 0;
   return ({ size }, _, folder) => {
     unchecked += size + 4096;
     if (unchecked < UNCHECKED) return;
     unchecked = 0;
-    const answer = tree.withFolder(folder, (descriptor) =>
+    const figures = tree.withFolder(folder, (descriptor) =>
       execFileSync("stat", ["--file-system", "--format=%S %a %b", "/proc/self/fd/3"], {
         encoding: "utf8",
         stdio: ["ignore", "pipe", "pipe", descriptor],
       }),
     );
-    const [unit = 0, free = 0, total = 0] = answer.split(" ").map(Number);
-    const room = Math.max(0, unit * free - Math.min(SPARE, Math.floor((unit * total) / 20)));
-    if (total > 0 && size > room)
+    const [unit = 0, free = 0, total = 0] = figures.split(" ").map(Number);
+    const available = Math.max(0, unit * free - Math.min(SPARE, Math.floor((unit * total) / 20)));
+    if (total > 0 && size > available)
       throw new Error(
-        `it has ${sizeText(size)}, but its disk has only ${sizeText(room)} to spare; delete files there, or grow the disk`,
+        `it has ${sizeText(size)}, but its disk has only ${sizeText(available)} to spare; delete files there, or grow the disk`,
       );
   };
 }

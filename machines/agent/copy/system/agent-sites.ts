@@ -7,14 +7,14 @@ import { UPLOADED_GROUP } from "../../uploads/modes";
 import { lacksData } from "../../uploads/system/upload-store";
 import type { InContainer, InVolume } from "../messages";
 import { type Mount, mountsIn, originOf } from "../mounts";
-import { bytesOf, entryPath, joined, moved, nameOf, quoted, resolved } from "../paths";
+import { bytesOf, entryPath, joined, moved, lastComponent, quoted, resolved } from "../paths";
 import { AgentTree, type Site } from "./tree";
 
 /** A container or a volume. */
 export interface AgentSite extends Site {
   readonly mounts: readonly Mount[];
   /** Whether a path outlasts its task. */
-  isKept(path: string): boolean;
+  isPersistent(path: string): boolean;
   /** Finds out which paths a running task can write to. */
   inUse(): (path: string) => boolean;
   /** @throws Error if these are no longer the files of the task or the volume */
@@ -27,8 +27,8 @@ export interface VolumeSite extends AgentSite {
   isMounted(path: string): boolean;
 }
 
-export function containerSite({ finder: [program = "", ...words], volumes }: InContainer): AgentSite {
-  const { status, stdout, stderr } = spawnSync(program, words, { encoding: "utf8" });
+export function containerSite({ finder: [program = "", ...finderArgs], volumes }: InContainer): AgentSite {
+  const { status, stdout, stderr } = spawnSync(program, finderArgs, { encoding: "utf8" });
   if (status !== 0) throw new Error(stderr.trim().replace(/^[\w-]+: /, ""));
   // With its folder open, no other process can take the place of this one.
   const task = `/proc/self/fd/${fs.openSync(stdout.trim(), "r")}`;
@@ -37,7 +37,7 @@ export function containerSite({ finder: [program = "", ...words], volumes }: InC
   const [uid = 0, gid = 0] = [/^Uid:\t\d+\t(\d+)/m, /^Gid:\t\d+\t(\d+)/m].map((id) =>
     Number(id.exec(facts)?.[1]),
   );
-  const kept = volumes.filter((folder) => fs.existsSync(folder)).map(originOnAgent);
+  const persistent = volumes.filter((folder) => fs.existsSync(folder)).map(originOnAgent);
   return {
     tree,
     confirm,
@@ -50,7 +50,7 @@ export function containerSite({ finder: [program = "", ...words], volumes }: InC
         : undefined,
     // A server that starts as root, such as Apache, writes as the owner of its folders.
     ownerIn: (folder) => (uid === 0 ? folder : { uid, gid }),
-    isKept: (path) => kept.some((volume) => liesIn(originOf(path, mounts), volume)),
+    isPersistent: (path) => persistent.some((volume) => liesIn(originOf(path, mounts), volume)),
     inUse: () => () => true,
   };
 }
@@ -58,7 +58,7 @@ export function containerSite({ finder: [program = "", ...words], volumes }: InC
 export function volumeSite({ folder, mount, others, isOfImage }: InVolume): VolumeSite {
   if (lacksData(folder))
     throw new Error(
-      `the volume ${nameOf(folder)} has lost its data or its disk; see: npx cdktf-mesos status`,
+      `the volume ${lastComponent(folder)} has lost its data or its disk; see: npx cdktf-mesos status`,
     );
   const data = `${folder}/data`;
   fs.mkdirSync(data, { recursive: true });
@@ -90,7 +90,7 @@ export function volumeSite({ folder, mount, others, isOfImage }: InVolume): Volu
         ? "in another mount, and needs a copy of its own while the service is stopped"
         : undefined,
     ownerIn: ({ uid, gid }) => ({ uid, gid: uid === 0 && gid === 0 ? UPLOADED_GROUP : gid }),
-    isKept: () => true,
+    isPersistent: () => true,
     folder,
     isMounted: (path) => mountedIn(origin, () => true).some((one) => liesIn(path, one) || liesIn(one, path)),
     inUse: () => {

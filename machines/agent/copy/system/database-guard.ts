@@ -2,7 +2,7 @@ import * as fs from "node:fs";
 import { findDatabases, mainFileOf, marksDatabase, natureOf } from "../../../../lib/contracts/databases";
 import { parentOf } from "../../../../lib/contracts/upload-format";
 import { closing } from "../../../runtime/system/descriptors";
-import { nameOf } from "../paths";
+import { lastComponent } from "../paths";
 import type { AgentSite } from "./agent-sites";
 import { MixGuard } from "./database-parts";
 
@@ -67,7 +67,7 @@ export class DatabaseGuard {
     const [{ tree }, start] = [this.site, Buffer.alloc(16)];
     // Redis may not have written this file yet, and overwrites it when it stops.
     if (tree.type(path) !== "file")
-      return nameOf(path) === "dump.rdb" && this.site.isKept(path) ? path : undefined;
+      return lastComponent(path) === "dump.rdb" && this.site.isPersistent(path) ? path : undefined;
     closing(tree.open(path), (file) => fs.readSync(file, start, 0, start.length, 0));
     return findDatabases(path, new Map([[path, natureOf(start)]]))(path);
   }

@@ -2,7 +2,7 @@
 import { mainFileOf, marksDatabase } from "../../../../lib/contracts/databases";
 import { parentOf } from "../../../../lib/contracts/upload-format";
 import { unless } from "../../../runtime/model/errors";
-import { nameOf } from "../paths";
+import { lastComponent } from "../paths";
 import type { Site } from "./tree";
 
 /** The endings of the logs in which SQLite and DuckDB keep changes that are committed, but not yet in the main file. */
@@ -28,7 +28,7 @@ export class MixGuard {
   /** @throws Error if a path marks a database, and its folder has one already. Their marks may differ, as LevelDB numbers them. */
   public allow(path: string): void {
     const { tree, shown } = this.site;
-    if (marksDatabase(nameOf(path)) && tree.names(parentOf(path)).some(marksDatabase))
+    if (marksDatabase(lastComponent(path)) && tree.names(parentOf(path)).some(marksDatabase))
       throw new Error(
         `the copy would mix its database with the one in ${shown(parentOf(path))}; copy into an empty folder, or add --force`,
       );

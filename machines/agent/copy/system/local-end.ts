@@ -83,8 +83,8 @@ export async function copyToAgents(
   const { source, pieces } = localSource(from, context);
   const opened: Session[] = [];
   const targets = new Map<string, Session>();
-  const each = (step: (wire: Wire, host: string) => Promise<unknown>) =>
-    Promise.all([...targets.values()].map((one) => one.run((wire) => step(wire, one.host))));
+  const each = (phase: (wire: Wire, host: string) => Promise<unknown>) =>
+    Promise.all([...targets.values()].map((one) => one.run((wire) => phase(wire, one.host))));
   const heartbeat = setInterval(() => each((wire) => wire.send(null)).catch(() => undefined), IDLE_MS / 8);
   try {
     for (const remote of remotes) {
@@ -129,8 +129,8 @@ class Session {
     this.wire.send({ ...flags, place, path, source } satisfies Request).catch(() => undefined);
   }
 
-  public run<Result>(step: (wire: Wire) => Promise<Result>): Promise<Result> {
-    return step(this.wire).catch(async (error: unknown) => Promise.reject(await this.explain(error)));
+  public run<Result>(phase: (wire: Wire) => Promise<Result>): Promise<Result> {
+    return phase(this.wire).catch(async (error: unknown) => Promise.reject(await this.explain(error)));
   }
 
   /** The error of the agent or of ssh says more than that of a pipe. */

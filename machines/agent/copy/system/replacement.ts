@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import { parentOf } from "../../../../lib/contracts/upload-format";
 import type { Entry, Flags, Pieces, Source } from "../messages";
-import { entryPath, joined, moved, nameOf, placement } from "../paths";
+import { entryPath, joined, moved, lastComponent, placement } from "../paths";
 import type { VolumeSite } from "./agent-sites";
 import { finish, type Guard, isAbandoned, OWN, Staging } from "./staging";
 import { AgentTree, failure, type Site } from "./tree";
@@ -56,7 +56,7 @@ export class Replacement {
     await staging.write(watched(), (entry, path, folder) => {
       const barred = outer.barred?.(path);
       if (barred !== undefined) throw new Error(`it is ${barred}`);
-      if (nameOf(path) === "postmaster.pid" && !flags.force)
+      if (lastComponent(path) === "postmaster.pid" && !flags.force)
         throw new Error(
           "the source's PostgreSQL still runs or was killed; shut it down first, or add --force",
         );
@@ -74,16 +74,17 @@ export class Replacement {
   public commit(): string | undefined {
     const [{ tree }, path] = [this.outer, joined("data", this.root)];
     this.confirm();
-    const kept = tree.type(path) && `replaced-${new Date().toISOString().replace(/\D/g, "")}-${process.pid}`;
-    if (kept) tree.between(path, kept, fs.renameSync);
+    const retained =
+      tree.type(path) && `replaced-${new Date().toISOString().replace(/\D/g, "")}-${process.pid}`;
+    if (retained) tree.between(path, retained, fs.renameSync);
     try {
       tree.between(OWN, path, fs.renameSync);
     } catch (error) {
-      if (kept) tree.between(kept, path, fs.renameSync);
+      if (retained) tree.between(retained, path, fs.renameSync);
       throw failure(`replace ${this.site.shown(this.root)}`, error);
     }
     this.flush();
-    return kept && `${this.site.folder}/${kept}`;
+    return retained && `${this.site.folder}/${retained}`;
   }
 
   /** Until the source says otherwise, the new folder has the owner and mode of the old one. */

@@ -7,7 +7,7 @@ import { closing } from "../../../runtime/system/descriptors";
 import type { Access } from "../../uploads/modes";
 import { setOwner } from "../../uploads/system/volume-tree";
 import type { Entry, Flags, Pieces, Source } from "../messages";
-import { entryPath, joined, nameOf, namesIn, placement } from "../paths";
+import { entryPath, joined, lastComponent, namesIn, placement } from "../paths";
 import { failure, raw, type Site, type Tree, typeOf } from "./tree";
 
 /** The beginning of a stage's name. The computer and the process follow. */
@@ -78,7 +78,7 @@ export class Staging {
     } catch (error) {
       // If this fails too, the stages must stay, as they have old files.
       this.staged = new Map();
-      for (const step of undo.reverse()) step();
+      for (const revert of undo.reverse()) revert();
       this.staged = staged;
       throw failure(`write ${this.site.shown(this.current)}`, error);
     }
@@ -128,7 +128,7 @@ export class Staging {
       if (entry.type === "hard link" && entryPath(entry.target ?? "") === entry.path) return;
       tree.remove(waiting);
     }
-    if (parentOf(path) === folder) this.staged.get(folder)?.add(nameOf(path));
+    if (parentOf(path) === folder) this.staged.get(folder)?.add(lastComponent(path));
     this.create(entry, waiting, old !== undefined);
   }
 
@@ -148,8 +148,8 @@ export class Staging {
   /** A replaced file keeps its owner, unless it becomes private, which could lock the task out. The id -1 changes nothing. */
   private accessOf(entry: Entry, folder: fs.Stats, old?: fs.Stats): Access {
     if (this.flags.archive) return entry;
-    const kept = old !== undefined && (old.mode & ~entry.mode & 0o004) === 0 ? old : undefined;
-    const { uid, gid } = kept ?? this.site.ownerIn?.(folder) ?? { uid: -1, gid: -1 };
+    const preserved = old !== undefined && (old.mode & ~entry.mode & 0o004) === 0 ? old : undefined;
+    const { uid, gid } = preserved ?? this.site.ownerIn?.(folder) ?? { uid: -1, gid: -1 };
     return { uid, gid, mode: (entry.mode & 0o1777) | (entry.type === "folder" ? folder.mode & 0o2000 : 0) };
   }
 
@@ -216,14 +216,14 @@ export class Staging {
   private put(folder: string, name: string, undo: (() => void)[]): void {
     const { tree } = this;
     const path = (this.current = joined(folder, name));
-    const [waiting, kept] = [joined(folder, OWN, "new", name), joined(folder, OWN, "old", name)];
+    const [waiting, preserved] = [joined(folder, OWN, "new", name), joined(folder, OWN, "old", name)];
     const rename = (from: string, to: string) => tree.between(from, to, fs.renameSync);
     const old = tree.type(path);
     if (old === "folder") throw new Error("a folder was created there during the copy");
     if (old !== undefined) {
-      unless(UNSUPPORTED, () => tree.between(path, kept, fs.linkSync));
-      if (tree.type(kept) === undefined) rename(path, kept);
-      undo.push(() => rename(kept, path));
+      unless(UNSUPPORTED, () => tree.between(path, preserved, fs.linkSync));
+      if (tree.type(preserved) === undefined) rename(path, preserved);
+      undo.push(() => rename(preserved, path));
     }
     rename(waiting, path);
     if (old === undefined) undo.push(() => rename(path, waiting));

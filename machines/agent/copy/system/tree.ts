@@ -2,7 +2,7 @@ import * as fs from "node:fs";
 import { parentOf } from "../../../../lib/contracts/upload-format";
 import { unlessMissing } from "../../../runtime/model/errors";
 import { closing, O_PATH } from "../../../runtime/system/descriptors";
-import { type Found, joined, nameOf, namesIn } from "../paths";
+import { type Found, joined, lastComponent, namesIn } from "../paths";
 const { O_DIRECTORY, O_NOFOLLOW, O_NONBLOCK } = fs.constants;
 
 /** Files by their plain paths. No link is ever followed. */
@@ -20,7 +20,7 @@ export abstract class Tree {
 
   /** Calls a function with a path for the system, of which only the last name may be a link. */
   public at<Result>(path: string, use: (file: Buffer) => Result): Result {
-    const [above, name] = path === this.top ? [path, "."] : [parentOf(path), nameOf(path)];
+    const [above, name] = path === this.top ? [path, "."] : [parentOf(path), lastComponent(path)];
     return this.inFolder(above, (folder) => use(raw(`${folder}/${name}`)));
   }
 

@@ -9,7 +9,7 @@ const MIB = 2 ** 20;
 const FILE = { seconds: 6 * 3600, bytes: 16 * MIB };
 
 /** journald deletes the logs of tasks to keep this share of the disk free, up to this size. */
-const KEPT_FREE = { share: 0.15, bytes: 4096 * MIB };
+const JOURNALD_RESERVE = { share: 0.15, bytes: 4096 * MIB };
 
 export interface LogLimits {
   readonly days: number;
@@ -35,10 +35,10 @@ export function listFiles(folder: string): LogFile[] {
 }
 
 /** The bytes that may be written to a folder before journald deletes anything. */
-export function roomIn(folder: string): number {
+export function freeSpaceIn(folder: string): number {
   const figures = execFileSync("stat", ["--file-system", "--format=%a %b %S", folder]).toString();
   const [free = 0, all = 0, size = 0] = figures.split(" ").map(Number);
-  return free * size - Math.min(all * size * KEPT_FREE.share, KEPT_FREE.bytes);
+  return free * size - Math.min(all * size * JOURNALD_RESERVE.share, JOURNALD_RESERVE.bytes);
 }
 
 /** Writes the log within its limits. A new process begins a new file, so it never continues half a line. */
@@ -52,7 +52,7 @@ export class LogFiles {
     private readonly folder: string,
     private readonly limits: LogLimits,
     private readonly clock: Pick<Clock, "now">,
-    private readonly room = roomIn,
+    private readonly freeSpace = freeSpaceIn,
   ) {
     this.fileBytes = Math.min(FILE.bytes, (limits.mebibytes * MIB) / 8);
   }
@@ -83,7 +83,7 @@ export class LogFiles {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     const files = listFiles(folder);
     let used = files.reduce((sum, { bytes }) => sum + bytes, 0);
-    const mustNotGrow = beginsFile && used > fileBytes && this.room(folder) < 2 * fileBytes;
+    const mustNotGrow = beginsFile && used > fileBytes && this.freeSpace(folder) < 2 * fileBytes;
     const before = Math.max(used - (files[files.length - 1]?.bytes ?? 0), fileBytes);
     const most = Math.min(limits.mebibytes * MIB - fileBytes, mustNotGrow ? before : Infinity);
     for (const { path, begin, bytes } of files) {

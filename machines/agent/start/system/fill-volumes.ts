@@ -89,11 +89,11 @@ function isEmpty(folder: string): boolean {
 }
 
 /** Backups take this lock too. */
-function locked(volume: string, step: () => void): void {
-  const held = fs.openSync(volume, "r");
-  lock(held);
-  step();
-  fs.closeSync(held);
+function locked(volume: string, work: () => void): void {
+  const descriptor = fs.openSync(volume, "r");
+  lock(descriptor);
+  work();
+  fs.closeSync(descriptor);
 }
 
 /** Moves a complete copy in, and replaces nothing. After a power cut, the next start moves the rest. */

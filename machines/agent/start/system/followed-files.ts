@@ -45,9 +45,9 @@ function copiedPaths(entries: Iterable<string>): Set<string> {
 }
 
 /** Names the path in any error. */
-function copying(path: string, step: () => void): void {
+function copying(path: string, work: () => void): void {
   try {
-    step();
+    work();
   } catch (error) {
     throw new Error(
       `copying ${bytes(path).toString()} from the image: ${(error as Error).message.split(",")[0]}`,
@@ -195,12 +195,12 @@ class Follower {
   }
 
   private setAside(part: string): void {
-    const kept = `${this.record}-${Math.floor(Date.now() / 1000)}${part.replace(/\//g, "-")}`;
-    attempt(() => fs.mkdirSync(bytes(kept), 0o700));
+    const retained = `${this.record}-${Math.floor(Date.now() / 1000)}${part.replace(/\//g, "-")}`;
+    attempt(() => fs.mkdirSync(bytes(retained), 0o700));
     let isMoved = false;
     copying(part, () => {
       inFolder(`.${part}`, (from) => {
-        isMoved = inFolder(kept, (to) =>
+        isMoved = inFolder(retained, (to) =>
           namesIn(from).forEach((name) => rename(`${from}/${name}`, `${to}/${name}`)),
         );
       });

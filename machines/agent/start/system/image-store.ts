@@ -23,10 +23,10 @@ export function keepImageVolumes(
   const data = new Root(fs.realpathSync(store.folder));
   // The launcher lets replicas overlap, even with their own lost predecessors.
   const lockFile = `${posix.dirname(data.folder)}/lock-${md5(store.subPath.replace(/\/$/, ""))}`;
-  const held = fs.openSync(lockFile, "a");
-  if (!lock(held, "--nonblock")) {
+  const descriptor = fs.openSync(lockFile, "a");
+  if (!lock(descriptor, "--nonblock")) {
     say("waiting for the end of the task that still uses the image's volumes");
-    lock(held);
+    lock(descriptor);
   }
   for (const { path, resolved } of kept) {
     const [subPath, mark] = [posix.join(store.subPath, path), markOf(store, path)];
@@ -61,13 +61,13 @@ function fill(
 ): void {
   const volume = posix.dirname(data.folder);
   // The task that fills volumes and backups take this lock too.
-  const held = fs.openSync(volume, "r");
-  lock(held);
+  const descriptor = fs.openSync(volume, "r");
+  lock(descriptor);
   const folder = data.walk(subPath, "folder", true);
   const refusal = new Error(`the volume at ${path} has a file or a symbolic link where it needs a folder`);
   if (folder === undefined) throw refusal;
   if (fs.existsSync(source)) copyInto(folder, source, volume);
   if (data.walk(mark, "file", true) === undefined) throw refusal;
   run(["sync", "--file-system", volume]);
-  fs.closeSync(held);
+  fs.closeSync(descriptor);
 }

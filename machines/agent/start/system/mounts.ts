@@ -1,6 +1,6 @@
 /** Gives a task its files, its folders in memory and a read-only root. */
 import * as fs from "node:fs";
-import { type FileData, type MountStep, tmpfsOptions } from "../../../../lib/contracts/container-spec";
+import { type FileData, type ContainerMount, tmpfsOptions } from "../../../../lib/contracts/container-spec";
 import { SANDBOX_PARENT } from "../../../../lib/contracts/definition-format";
 import { taskFiles } from "../container-record";
 import type { User } from "../user";
@@ -8,43 +8,44 @@ import { mount, run } from "./programs";
 import { kindOf, mountPoints, Place, Root } from "./root";
 
 /** Call it in the sandbox, once the volumes are in place. */
-export function mountSteps(
+export function mountEntries(
   root: Root,
-  steps: readonly MountStep[],
+  entries: readonly ContainerMount[],
   data: FileData | undefined,
   user: User,
 ): void {
   // Only this executor sees what is in it.
   const stage = `${process.cwd()}/.mounts`;
-  const needsStage = steps.some(({ kind }) => kind !== "tmpfs");
+  const needsStage = entries.some(({ kind }) => kind !== "tmpfs");
   if (needsStage) {
     fs.mkdirSync(stage);
     mount("--types", "tmpfs", "--options", "mode=0700,nosuid,nodev", "files", stage);
   }
-  if (steps.some((step) => "name" in step)) unpackFiles(root, data, stage);
-  const nameOf = (step: MountStep) => ("name" in step ? step.name : `volume-${steps.indexOf(step)}`);
-  for (const step of steps.filter(({ kind }) => kind === "volume")) {
-    const kind = kindOf(root.stat(step.path)) ?? "folder";
-    mount("--rbind", root.open(step.path, kind), new Root(stage).open(nameOf(step), kind));
+  if (entries.some((entry) => "name" in entry)) unpackFiles(root, data, stage);
+  const stagedName = (entry: ContainerMount) =>
+    "name" in entry ? entry.name : `volume-${entries.indexOf(entry)}`;
+  for (const entry of entries.filter(({ kind }) => kind === "volume")) {
+    const kind = kindOf(root.stat(entry.path)) ?? "folder";
+    mount("--rbind", root.open(entry.path, kind), new Root(stage).open(stagedName(entry), kind));
   }
 
-  for (const step of steps) {
-    if (step.kind === "tmpfs") {
-      const options = ["nosuid", "nodev", ...tmpfsOptions(step)].join();
-      mount("--types", "tmpfs", "--options", options, "tmpfs", root.open(step.path, "folder"));
+  for (const entry of entries) {
+    if (entry.kind === "tmpfs") {
+      const options = ["nosuid", "nodev", ...tmpfsOptions(entry)].join();
+      mount("--types", "tmpfs", "--options", options, "tmpfs", root.open(entry.path, "folder"));
       continue;
     }
-    const staged = `${stage}/${nameOf(step)}`;
-    if (step.kind !== "volume" && step.owner !== undefined)
+    const staged = `${stage}/${stagedName(entry)}`;
+    if (entry.kind !== "volume" && entry.owner !== undefined)
       run([
         "chown",
         "--recursive",
         "--no-dereference",
-        step.owner.replace("user", `${user.uid}:${user.gid}`),
+        entry.owner.replace("user", `${user.uid}:${user.gid}`),
         staged,
       ]);
     const source = Place.at(staged);
-    const target = root.open(step.path, kindOf(source.stat()) ?? "folder");
+    const target = root.open(entry.path, kindOf(source.stat()) ?? "folder");
     if (!target.isSame(source)) mount("--rbind", source, target);
     source.close();
   }

@@ -4,10 +4,10 @@ import { hostname } from "node:os";
 import { resolve } from "node:path";
 import { attempt } from "../../../../lib/contracts/attempt";
 import { type ContainerStart, START_VARIABLE, startIn } from "../../../../lib/contracts/container-spec";
-import { IMAGE_HEALTH_FILE, WORD_PREFIX } from "../../../../lib/contracts/definition-format";
+import { IMAGE_HEALTH_FILE, ARGUMENT_PREFIX } from "../../../../lib/contracts/definition-format";
 import { DIGEST_FILE, IMAGE_VARIABLE } from "../../../../lib/contracts/image-settings";
 import { DROPPED_OUTPUT } from "../../../protocol/script-lines";
-import { type Image, imageOf, Misfit } from "../image";
+import { type Image, imageOf, ConfigurationError } from "../image";
 import {
   type LaunchInfo,
   valueOf,
@@ -18,13 +18,13 @@ import {
 } from "../launch-info";
 import { withCapabilities, withRlimits } from "../limits";
 import { foundInPath, withArguments, workingDirectory } from "../program";
-import { secretWords, withSecrets, withWords } from "../secrets";
+import { secretArguments, withSecrets, withSecretArguments } from "../secrets";
 import { settingsFile, signalNumber, supervisor, TASK_STATE } from "../supervision";
 import { accountsOf, mayChangeUser, possibleUsers, type User, userOf, withUser } from "../user";
 import { KERNEL, limitGroup } from "./control-group";
 import { keepImageVolumes } from "./image-store";
 import { requireMetadataWall } from "./metadata-wall";
-import { mountSteps, protectRoot } from "./mounts";
+import { mountEntries, protectRoot } from "./mounts";
 import { nameContainer } from "./names";
 import { leaveRunning, mount, outputOf, OWN, run, say } from "./programs";
 import { Root } from "./root";
@@ -53,7 +53,7 @@ export function prepareTask({ info: given, command }: Launch, own: ReadonlyMap<s
     );
   if (given.rootfs !== undefined) requireMetadataWall();
   const isOurs = (name: string) =>
-    [START_VARIABLE, IMAGE_VARIABLE].includes(name) || name.startsWith(WORD_PREFIX);
+    [START_VARIABLE, IMAGE_VARIABLE].includes(name) || name.startsWith(ARGUMENT_PREFIX);
   const info = withSecrets(
     withVariables(
       given,
@@ -64,7 +64,12 @@ export function prepareTask({ info: given, command }: Launch, own: ReadonlyMap<s
   const launch =
     spec === undefined || info.rootfs === undefined
       ? { info, command }
-      : prepareContainer({ info, command }, spec, imageOf(valueOf(given, IMAGE_VARIABLE)), secretWords(own));
+      : prepareContainer(
+          { info, command },
+          spec,
+          imageOf(valueOf(given, IMAGE_VARIABLE)),
+          secretArguments(own),
+        );
   // Last, since the agent's program loads them meanwhile.
   if (spec?.isProtected) run([`${BIN}/await-rules`, "required"]);
   else if (fs.existsSync("/run/cdktf-mesos-protection/follows")) run([`${BIN}/await-rules`]);
@@ -78,8 +83,10 @@ function prepareContainer(
   words: ReadonlyMap<string, string>,
 ): Launch {
   if (spec.healthCheck === "image" && image.check === undefined)
-    throw new Misfit("the image has no HEALTHCHECK; use another 'healthCheck' than HealthCheck.fromImage");
-  const command = withArguments(withWords(given.info.command, words), spec, image);
+    throw new ConfigurationError(
+      "the image has no HEALTHCHECK; use another 'healthCheck' than HealthCheck.fromImage",
+    );
+  const command = withArguments(withSecretArguments(given.info.command, words), spec, image);
   let info: LaunchInfo = spec.role === undefined ? given.info : withRole(given.info);
   if (image.digest) attempt(() => fs.writeFileSync(DIGEST_FILE, `${image.digest}\n`));
   fs.mkdirSync(TASK_STATE, { recursive: true });
@@ -132,7 +139,7 @@ function prepareFiles(
   const others = user.uid > 0 ? [] : possibleUsers(info, accounts);
   grantReading(volumes, [`${user.uid}`, ...others]);
   grantBinds(binds, user.uid, mayChangeUser(user, spec, image) ? others : []);
-  mountSteps(root, mounts, spec.data, user);
+  mountEntries(root, mounts, spec.data, user);
   return { user, lockFile };
 }
 

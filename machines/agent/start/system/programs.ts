@@ -7,7 +7,7 @@ import { resolve } from "node:path";
 export const OWN = resolve(__dirname, "../images/bin");
 
 /** An argument of a command. The program gets an open file in place of a descriptor, by a path that no link can change. */
-export type Word = string | { readonly descriptor: number };
+export type Argument = string | { readonly descriptor: number };
 
 /** Newer versions of util-linux, as in Debian 13, mount with move_mount(2), which does not follow those paths. See ENVIRONMENT in mount(8). */
 const ENVIRONMENT = { PATH: process.env.PATH, LIBMOUNT_FORCE_MOUNT2: "always" };
@@ -19,10 +19,10 @@ export function say(line: string): void {
   writeSync(2, `${line}\n`);
 }
 
-function call(words: readonly Word[], stdio: readonly ("pipe" | "inherit" | "ignore")[], input?: Buffer) {
+function call(argv: readonly Argument[], stdio: readonly ("pipe" | "inherit" | "ignore")[], input?: Buffer) {
   const files: number[] = [];
-  const [program = "", ...args] = words.map((word) =>
-    typeof word === "string" ? word : `/proc/self/fd/${FIRST_FILE + files.push(word.descriptor) - 1}`,
+  const [program = "", ...args] = argv.map((arg) =>
+    typeof arg === "string" ? arg : `/proc/self/fd/${FIRST_FILE + files.push(arg.descriptor) - 1}`,
   );
   const result = spawnSync(program, args, { stdio: [...stdio, ...files], env: ENVIRONMENT, input });
   if (result.status === null)
@@ -31,21 +31,21 @@ function call(words: readonly Word[], stdio: readonly ("pipe" | "inherit" | "ign
 }
 
 /** Runs a program that prints its own errors to the task's log. @throws Error if it fails */
-export function run(words: readonly Word[], input?: Buffer): void {
-  const { status, program } = call(words, [input ? "pipe" : "ignore", "inherit", "inherit"], input);
+export function run(argv: readonly Argument[], input?: Buffer): void {
+  const { status, program } = call(argv, [input ? "pipe" : "ignore", "inherit", "inherit"], input);
   if (status !== 0) throw failure(program);
 }
 
 /** Like `run`, but returns the output. */
-export function outputOf(...words: string[]): string {
-  const { status, program, stdout } = call(words, ["ignore", "pipe", "inherit"]);
+export function outputOf(...argv: string[]): string {
+  const { status, program, stdout } = call(argv, ["ignore", "pipe", "inherit"]);
   if (status !== 0) throw failure(program);
   return stdout.toString();
 }
 
 /** The errors that a program prints if it fails; undefined if it succeeds. */
-export function problemOf(...words: string[]): string | undefined {
-  const { status, stderr } = call(words, ["ignore", "ignore", "pipe"]);
+export function problemOf(...argv: string[]): string | undefined {
+  const { status, stderr } = call(argv, ["ignore", "ignore", "pipe"]);
   return status === 0 ? undefined : stderr.toString().trim();
 }
 
@@ -54,8 +54,8 @@ function failure(program: string): Error {
   return new Error(`starting the task: ${program} has failed`);
 }
 
-export function mount(...words: Word[]): void {
-  run(["mount", "--no-canonicalize", ...words]);
+export function mount(...argv: Argument[]): void {
+  run(["mount", "--no-canonicalize", ...argv]);
 }
 
 /** Locks an open file until this process closes it. @returns false if `--nonblock` has found it locked */

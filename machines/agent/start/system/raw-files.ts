@@ -38,9 +38,9 @@ function open(path: string, flags: number): number {
 export const create = (path: string): number => open(path, O_WRONLY | O_CREAT | O_EXCL);
 
 /** Calls a function with a path to a folder that no other task can swap for a link. @returns false if it is no folder */
-export function inFolder(path: string, step: (folder: string) => void): boolean {
+export function inFolder(path: string, work: (folder: string) => void): boolean {
   const descriptor = attempt(() => open(path, O_DIRECTORY));
-  if (descriptor !== undefined) closing(descriptor, () => step(`/proc/self/fd/${descriptor}`));
+  if (descriptor !== undefined) closing(descriptor, () => work(`/proc/self/fd/${descriptor}`));
   return descriptor !== undefined;
 }
 

@@ -41,13 +41,13 @@ const OF_UNUSED_VOLUME = /^(?:data|uploads|replaced|\.cdktf-mesos-.*)$/;
 export function survey(places: Places, { cluster, mounts }: Request): Stored[] {
   const held = namesIn(places.held).map((name) => textOrEmpty(`${places.held}/${name}`).split(/\s/)[0] ?? "");
   const own = `${places.volumes}/${cluster}`;
-  const isHeld = (path: string) =>
+  const isClaimed = (path: string) =>
     held.includes(path) || fs.existsSync(`${places.held}/${posix.basename(path)}`);
   const found = namesIn(places.volumes)
     .map((name) => `${places.volumes}/${name}`)
     .flatMap((path) => (path === own ? namesIn(own).map((name) => `${own}/${name}`) : path))
     .flatMap((path) =>
-      posix.dirname(path) === own && isHeld(path) ? withParts(path, mounts) : leftover(path, own),
+      posix.dirname(path) === own && isClaimed(path) ? withParts(path, mounts) : leftover(path, own),
     );
   // Someone may have mounted a disk in a folder, or replaced a volume with a link.
   const anchors = [
@@ -67,8 +67,8 @@ function withParts(home: string, mounts: readonly string[]): Stored[] {
   const mounted = mountsWithin(home).filter((one) => one !== "");
   const stored = (name: string, kind: Kind, part: string): Stored => {
     const isMounted = mounted.some((one) => liesIn(one, bytesOf(part)) || liesIn(bytesOf(part), one));
-    const kept = kind === "before-restore" && isUnfinished && { isAwaitingRestore: true };
-    return { name, kind, path: posix.join(home, part), home, isMounted, isDamaged, ...kept };
+    const awaiting = kind === "before-restore" && isUnfinished && { isAwaitingRestore: true };
+    return { name, kind, path: posix.join(home, part), home, isMounted, isDamaged, ...awaiting };
   };
   const wanted = mounts.flatMap((path) => moved(path, `${home}/data`) ?? []);
   const isOfCompose = () =>

@@ -16,7 +16,7 @@ import { changesText, conflictLines, shownPath } from "../report";
 import type { Part, Request } from "../request";
 import { type Merge, merge, plain, type Uploaded } from "../three-way";
 import { IDLE_MS, Input } from "./input";
-import { type Earlier, KEEP_DAYS, keptFile, lacksData, UploadStore } from "./upload-store";
+import { type Earlier, RETAIN_DAYS, retainedFile, lacksData, UploadStore } from "./upload-store";
 import { VolumeTree } from "./volume-tree";
 import { eventOutput } from "../../../protocol/provisioner-events";
 
@@ -32,7 +32,7 @@ export async function receive(): Promise<void> {
   process.umask(0o022);
   const input = new Input(process.stdin.pipe(createGunzip({ chunkSize: 1 << 18 })), BROKEN, IDLE_MS);
   const request = JSON.parse(await input.line()) as Request;
-  const answer = await new Receiver(request, input).answer();
+  const answer = await new Receiver(request, input).respond();
   if (answer !== undefined) console.log(JSON.stringify(answer));
 }
 
@@ -50,7 +50,7 @@ class Receiver {
     this.tree = new VolumeTree(`${request.folder}/data`, largest);
   }
 
-  public async answer(): Promise<unknown> {
+  public async respond(): Promise<unknown> {
     const { store, request } = this;
     const { verb, folder } = request;
     if (verb === "preview") return this.preview();
@@ -67,8 +67,8 @@ class Receiver {
   }
 
   private preview(): UploadPreview {
-    const { steps, conflicts } = merge(this.request, this.store.uploaded(), this.tree);
-    return { changes: changesText(steps), conflicts: conflictLines(this.request, conflicts) };
+    const { edits, conflicts } = merge(this.request, this.store.uploaded(), this.tree);
+    return { changes: changesText(edits), conflicts: conflictLines(this.request, conflicts) };
   }
 
   private check(): UploadCheck {
@@ -107,25 +107,25 @@ class Receiver {
       this.makeFoldersAbove();
       const uploaded = store.uploaded();
       const merged = merge(request, uploaded, tree);
-      const [wrong] = filesOf(merged).filter((entry) => !this.keepIfIntact(entry));
+      const [wrong] = filesOf(merged).filter((entry) => !this.retainIfIntact(entry));
       if (wrong !== undefined)
         throw new Error(
           `${shownPath(request, wrong.path)} has changed since the synth; stop what writes to it, and deploy again`,
         );
-      const [kept, { settled }] = [store.keptFolder(), store.progress()];
+      const [retained, { settled }] = [store.retainedFolder(), store.progress()];
       const canUndo = store.version() !== undefined && settled !== request.version;
-      const progress = { settled, earlier: canUndo ? this.earlier(merged, uploaded, kept) : [] };
-      const missed = store.commit(merged, { version: request.version, progress, kept }, tree);
+      const progress = { settled, earlier: canUndo ? this.earlier(merged, uploaded, retained) : [] };
+      const missed = store.commit(merged, { version: request.version, progress, kept: retained }, tree);
       tree.groupOnly.grant();
-      const changes = changesText(merged.steps.filter(({ path }) => !missed.has(path)));
-      const old = fs.existsSync(kept)
-        ? `; the agent keeps the old files for ${KEEP_DAYS} days in ${kept}`
+      const changes = changesText(merged.edits.filter(({ path }) => !missed.has(path)));
+      const old = fs.existsSync(retained)
+        ? `; the agent keeps the old files for ${RETAIN_DAYS} days in ${retained}`
         : "";
       if (changes !== "") this.say(changes + old);
-      for (const step of merged.steps.filter(({ path, withdraws }) => withdraws && !missed.has(path))) {
+      for (const step of merged.edits.filter(({ path, withdraws }) => withdraws && !missed.has(path))) {
         const place =
           step.withdraws === "changed"
-            ? `. A task has changed it, so it stays in ${keptFile(kept, step)}`
+            ? `. A task has changed it, so it stays in ${retainedFile(retained, step)}`
             : "";
         this.say(
           `${shownPath(request, step.path)} is removed, because others could read it there; change any secrets that it has${place}`,
@@ -146,10 +146,10 @@ class Receiver {
     if (earlier.length === 0) return;
     store.withVolume(() => {
       const uploaded = store.uploaded();
-      const [wanted, undoneTo] = [new Map(uploaded), store.keptFolder()];
-      for (const { path, entry, kept } of earlier) {
+      const [wanted, undoneTo] = [new Map(uploaded), store.retainedFolder()];
+      for (const { path, entry, kept: retained } of earlier) {
         if (entry === undefined) wanted.delete(path);
-        else if (this.stageAgain(entry, kept)) wanted.set(path, entry);
+        else if (this.stageAgain(entry, retained)) wanted.set(path, entry);
         else this.say(`the previous version of ${shownPath(request, path)} is no longer there`);
       }
       const merged = merge(
@@ -170,10 +170,10 @@ class Receiver {
   }
 
   /** The paths that have changed since the last `settle`, with those of this merge. Databases stay, and secrets do not come back. */
-  private earlier({ steps }: Merge, uploaded: Uploaded, kept: string): Earlier[] {
-    const now = steps
+  private earlier({ edits }: Merge, uploaded: Uploaded, retained: string): Earlier[] {
+    const now = edits
       .filter(({ to }) => to?.database === undefined)
-      .map(({ path }) => ({ path, entry: uploaded.get(path), kept: `${kept}/${path}` }));
+      .map(({ path }) => ({ path, entry: uploaded.get(path), kept: `${retained}/${path}` }));
     return [
       ...new Map([...now, ...(this.store.progress().earlier ?? [])].map((one) => [one.path, one])).values(),
     ].filter(({ path }) => !this.request.withdrawn?.includes(path));
@@ -203,17 +203,17 @@ class Receiver {
     }
   }
 
-  private stageAgain(entry: UploadEntry, kept: string): boolean {
-    if (sizeOf(entry.content) === undefined || this.keepIfIntact(entry)) return true;
+  private stageAgain(entry: UploadEntry, retained: string): boolean {
+    if (sizeOf(entry.content) === undefined || this.retainIfIntact(entry)) return true;
     // A retained link may lie above the path.
-    const real = `${fs.realpathSync(this.request.folder)}${kept.slice(this.request.folder.length)}`;
+    const real = `${fs.realpathSync(this.request.folder)}${retained.slice(this.request.folder.length)}`;
     if (fs.existsSync(real) && fs.realpathSync(real) === real && fs.statSync(real).isFile())
-      fs.linkSync(kept, this.store.staged(entry));
-    return this.keepIfIntact(entry);
+      fs.linkSync(retained, this.store.staged(entry));
+    return this.retainIfIntact(entry);
   }
 
   /** Whether a staged file has its content. If not, it is deleted, so that the next deploy sends all of it. */
-  private keepIfIntact(entry: UploadEntry): boolean {
+  private retainIfIntact(entry: UploadEntry): boolean {
     const staged = this.store.staged(entry);
     if (!fs.existsSync(staged)) return false;
     const isIntact = `file:${digestOf(staged).sum}` === plain(entry.content);
@@ -247,8 +247,8 @@ class Receiver {
 }
 
 /** The files whose content a merge needs. */
-function filesOf({ steps }: Merge): UploadEntry[] {
-  return steps.flatMap(({ to }) => (to === undefined || sizeOf(to.content) === undefined ? [] : [to]));
+function filesOf({ edits }: Merge): UploadEntry[] {
+  return edits.flatMap(({ to }) => (to === undefined || sizeOf(to.content) === undefined ? [] : [to]));
 }
 
 function bytesOf(parts: readonly Part[]): number {

@@ -6,11 +6,11 @@ import { textOrEmpty } from "../../../../lib/contracts/text-file";
 import type { UploadEntry, UploadManifest } from "../../../../lib/contracts/upload-format";
 import { parseJson } from "../../../runtime/model/definition";
 import { closing } from "../../../runtime/system/descriptors";
-import type { Merge, Step, Uploaded } from "../three-way";
+import type { Merge, PathEdit, Uploaded } from "../three-way";
 import type { VolumeTree } from "./volume-tree";
 
 /** Replaced and removed files are deleted by the first upload after this many days. */
-export const KEEP_DAYS = 30;
+export const RETAIN_DAYS = 30;
 
 /** The record of all uploads into a volume. The script `volume-data` puts it into backups. */
 interface VolumeRecord {
@@ -42,7 +42,7 @@ interface Progress {
 
 /** Changes that are written down before they begin, so that the next request can finish them after a crash. */
 interface Transaction {
-  readonly steps: readonly Step[];
+  readonly steps: readonly PathEdit[];
   /** The changes of the record; null removes an entry. */
   readonly entries: readonly (readonly [path: string, entry: UploadEntry | null])[];
   readonly version: string;
@@ -100,19 +100,19 @@ export class UploadStore {
   public tidy(needed: readonly UploadEntry[]): void {
     const staged = new Set(needed.map((entry) => this.staged(entry)));
     for (const file of filesIn(`${this.own}/incoming`)) if (!staged.has(file)) fs.unlinkSync(file);
-    const oldest = this.keptFolder(Date.now() - KEEP_DAYS * 86_400_000);
+    const oldest = this.retainedFolder(Date.now() - RETAIN_DAYS * 86_400_000);
     for (const folder of filesIn(dirname(oldest))) if (folder < oldest) execFileSync("rm", ["-rf", folder]);
   }
 
   /** The folder for the files that are replaced at a time. */
-  public keptFolder(time = Date.now()): string {
+  public retainedFolder(time = Date.now()): string {
     return `${this.upload.folder}/replaced/${new Date(time).toISOString().replace(/[-:]/g, "")}`;
   }
 
   /** Bytes that are free on the volume's file system. */
   public freeBytes(): number {
-    const answer = execFileSync("stat", ["--file-system", "--format=%S %a", this.own], { encoding: "utf8" });
-    return answer.split(" ").reduce((product, factor) => product * Number(factor), 1);
+    const figures = execFileSync("stat", ["--file-system", "--format=%S %a", this.own], { encoding: "utf8" });
+    return figures.split(" ").reduce((product, factor) => product * Number(factor), 1);
   }
 
   /**
@@ -121,7 +121,7 @@ export class UploadStore {
    * @returns the paths that a task has changed at the last moment
    */
   public commit(
-    { steps, record }: Merge,
+    { edits, record }: Merge,
     rest: Omit<Transaction, "steps" | "entries">,
     tree: VolumeTree,
   ): Set<string> {
@@ -129,23 +129,26 @@ export class UploadStore {
     const entries = [...new Set([...before.keys(), ...record.keys()])]
       .filter((path) => JSON.stringify(before.get(path)) !== JSON.stringify(record.get(path)))
       .map((path) => [path, record.get(path) ?? null] as const);
-    const transaction = { ...rest, steps, entries };
-    if (steps.length > 0) this.flush();
+    const transaction = { ...rest, steps: edits, entries };
+    if (edits.length > 0) this.flush();
     writeJson(`${this.own}/pending.json`, transaction);
     return this.finish(transaction, tree);
   }
 
-  private finish({ steps, entries, version, progress, kept }: Transaction, tree: VolumeTree): Set<string> {
+  private finish(
+    { steps: edits, entries, version, progress, kept }: Transaction,
+    tree: VolumeTree,
+  ): Set<string> {
     const missed = new Set<string>();
-    for (const step of steps) {
+    for (const edit of edits) {
       const files = {
-        staged: step.to === undefined ? "" : this.staged(step.to),
-        kept: keptFile(kept, step),
+        staged: edit.to === undefined ? "" : this.staged(edit.to),
+        kept: retainedFile(kept, edit),
       };
-      if (tree.apply(step, files)) missed.delete(step.path);
-      else missed.add(step.path);
+      if (tree.apply(edit, files)) missed.delete(edit.path);
+      else missed.add(edit.path);
     }
-    if (steps.length > 0) this.flush();
+    if (edits.length > 0) this.flush();
     const record = this.record();
     const all = new Map([
       ...record.entries.map((one) => [one.path, one] as const),
@@ -172,8 +175,8 @@ export class UploadStore {
 }
 
 /** The place for the old content of an edit. One that exists nowhere else gets a folder whose name `tidy` takes for no time in the past. */
-export function keptFile(keptFolder: string, { path, withdraws }: Step): string {
-  return `${withdraws === "changed" ? keptFolder.replace(/[^/]*$/, "secrets-$&") : keptFolder}/${path}`;
+export function retainedFile(retainedFolder: string, { path, withdraws }: PathEdit): string {
+  return `${withdraws === "changed" ? retainedFolder.replace(/[^/]*$/, "secrets-$&") : retainedFolder}/${path}`;
 }
 
 function nameFor(text: string): string {

@@ -5,7 +5,7 @@ import { type Content, parentOf, type UploadEntry } from "../../../../lib/contra
 import { unless } from "../../../runtime/model/errors";
 import { closing, O_PATH } from "../../../runtime/system/descriptors";
 import { type Access, accessOfNew, accessOfReplaced } from "../modes";
-import { plain, type Remote, type Step } from "../three-way";
+import { plain, type Remote, type PathEdit } from "../three-way";
 import { GroupOnly } from "./group-only";
 
 const { O_DIRECTORY, O_NOFOLLOW } = fs.constants;
@@ -14,7 +14,7 @@ const { O_DIRECTORY, O_NOFOLLOW } = fs.constants;
 const MISMATCH = ["ENOENT", "ENOTDIR", "ELOOP", "EEXIST", "ENOTEMPTY", "EISDIR", "ENAMETOOLONG"];
 
 /** The files outside the data that an edit needs. */
-export interface StepFiles {
+export interface EditFiles {
   /** The new content. */
   readonly staged: string;
   /** The place for the old content. */
@@ -48,7 +48,7 @@ export class VolumeTree implements Remote {
    *
    * @returns whether the path now has the new content
    */
-  public apply({ path, from, to }: Step, files: StepFiles): boolean {
+  public apply({ path, from, to }: PathEdit, files: EditFiles): boolean {
     const isDone = this.inFolder(parentOf(path), (folder) => {
       const target = `${folder}/${basename(path)}`;
       // Reading a large file takes time. The second look is quick, unless a task has written meanwhile.
@@ -108,7 +108,7 @@ export function setOwner(path: fs.PathLike, { uid, gid }: Access): void {
 }
 
 /** Tasks see the old file or the new one, and never a part or a gap. */
-function putFile(target: string, entry: UploadEntry, replaces: boolean, { staged, kept }: StepFiles): void {
+function putFile(target: string, entry: UploadEntry, replaces: boolean, { staged, kept }: EditFiles): void {
   const old = replaces ? fs.lstatSync(target) : undefined;
   const access = old?.isFile()
     ? accessOfReplaced(entry, old)

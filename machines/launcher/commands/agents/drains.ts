@@ -1,8 +1,8 @@
 /** The commands that move the tasks of an agent before it is removed or rebooted. */
 import { agentsAt, withdrawnFrom } from "../../drains/agents";
 import { insist, removeAgent } from "../../drains/drain";
-import { keepTasks, moveTasks } from "../../drains/move";
-import { askLeader } from "../../feed/ask-leader";
+import { cancelMoves, moveTasks } from "../../drains/move";
+import { callLeader } from "../../feed/call-leader";
 import { leaveRoutes, returnToRoutes } from "../../routes/leaving";
 import { type Context, Failure } from "../command";
 
@@ -33,7 +33,7 @@ export async function relieveAgent(context: Context, address: string): Promise<v
   for (const agent of agents) {
     try {
       const haveMoved = await moveTasks(context, agent);
-      if (hasNightlyTurn(context, address)) await requireSuccessors(context, address, haveMoved);
+      if (hasRebootLock(context, address)) await requireSuccessors(context, address, haveMoved);
       await leaveRoutes(context, withdrawnFrom(agent, (await context.launcher.view(1)).tasks));
     } finally {
       await context.mesos.changeAgent("REACTIVATE_AGENT", agent);
@@ -42,8 +42,8 @@ export async function relieveAgent(context: Context, address: string): Promise<v
 }
 
 /** `renew` also calls this command. It reboots in any case, and after a failure it would only wait again on each other master. */
-function hasNightlyTurn({ files, paths }: Context, address: string): boolean {
-  return files.read(paths.rebootTurn)?.startsWith(`draining ${address} `) ?? false;
+function hasRebootLock({ files, paths }: Context, address: string): boolean {
+  return files.read(paths.rebootLock)?.startsWith(`draining ${address} `) ?? false;
 }
 
 /** No machine may reboot for updates while a task has no healthy successor. `order-reboots` cancels the reboot if this command fails. */
@@ -67,6 +67,6 @@ export async function reuse(context: Context, agent: string): Promise<void> {
   const view = await context.launcher.view(0);
   const own = view.tasks.filter((task) => task.agent === agent);
   returnToRoutes(context, own);
-  await askLeader(context, view, { staying: own.map(({ framework }) => framework) });
-  await keepTasks(context, view, agent);
+  await callLeader(context, view, { staying: own.map(({ framework }) => framework) });
+  await cancelMoves(context, view, agent);
 }

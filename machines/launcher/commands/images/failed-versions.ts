@@ -10,7 +10,7 @@ import { imageOf, type TaskInfo } from "../../../runtime/model/definition";
 import { namesWith } from "../../../runtime/model/paths";
 import type { Host } from "../../../runtime/system/ports";
 import { readDefinition, readService, type Service } from "../../model/declared";
-import { holding } from "../command";
+import { withNamedLock } from "../command";
 import { readPrevious } from "../services/previous";
 
 const MOST_LINES = 1000;
@@ -49,7 +49,7 @@ export async function noteOutcome(host: Host, service: Service, good?: TaskInfo,
 /** Adds and removes lines `SERVICE IMAGE`. */
 export async function changeFailures(host: Host, added: string[], removed: string[] = []): Promise<void> {
   if (added.length === 0 && !readLines(host).some((line) => removed.includes(line))) return;
-  await holding(host, "versions", async () => {
+  await withNamedLock(host, "versions", async () => {
     const lines = [...new Set([...added, ...readLines(host)])].filter((line) => !removed.includes(line));
     host.files.write(fileOf(host), `${lines.slice(0, MOST_LINES).join("\n")}\n`);
   });

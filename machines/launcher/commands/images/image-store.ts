@@ -76,10 +76,10 @@ export class ImageStore {
 
   /** Reads a packed layer from standard input. A broken connection looks like the end of the input, so the digest is checked. */
   public async receive(digest: string): Promise<void> {
-    this.requireRoom();
+    this.requireFreeSpace();
     await this.withPart(async (part) => {
       await this.large.saveInput(part);
-      this.requireRoom();
+      this.requireFreeSpace();
       if (`sha256:${await this.large.unpackedHash(part)}` !== digest)
         throw new Failure(`the layer ${digest} has arrived damaged; deploy again`);
       this.large.rename(part, `${this.folder}/blobs/${digest}`);
@@ -113,7 +113,7 @@ export class ImageStore {
     return this.fetch(path, async (manifest) => {
       for (const blob of digestsIn(this.host.files.read(manifest)).map((digest) => `blobs/${digest}`)) {
         if (this.refresh(blob)) continue;
-        this.requireRoom();
+        this.requireFreeSpace();
         if (!(await this.fetch(blob))) return false;
       }
       return true;
@@ -133,7 +133,7 @@ export class ImageStore {
   }
 
   /** Removes all other images, then the blobs that no image has, and what killed commands have left. */
-  public keepOnly(images: ReadonlySet<string>): void {
+  public retainOnly(images: ReadonlySet<string>): void {
     const { files } = this.host;
     const manifests = `${this.folder}/manifests`;
     this.removeStale(manifests, (image) => images.has(image));
@@ -191,7 +191,7 @@ export class ImageStore {
     }
   }
 
-  private requireRoom(): void {
+  private requireFreeSpace(): void {
     const free = this.large.freeMiB(this.folder);
     if (free < FREE_MIB)
       throw new Failure(

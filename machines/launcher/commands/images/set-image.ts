@@ -8,7 +8,7 @@ import { noteImage } from "../../pins/history";
 import { withImage } from "../../pins/other-image";
 import { isDigest, pinFile, tagOf } from "../../pins/pins";
 import { recordImage } from "../../releases/record";
-import { changing, type Context, Failure, requireName } from "../command";
+import { withTaskLock, type Context, Failure, requireName } from "../command";
 import { isJob, requireCurrent, requireUndamaged } from "../services/service-files";
 import { switchTo } from "../services/switch-to";
 import { isChangedAfter } from "../services/wanted";
@@ -18,7 +18,7 @@ export const setImage: Handler<"set-image"> = {
     const name = requireName(given);
     if (!/^[\w./:@-]+$/.test(image) || !/^\d{14}$/.test(`${generation}`))
       throw new Refusal("bad-request", `${name} needs the name of an image, and a generation of 14 digits`);
-    await changing(context, name, () =>
+    await withTaskLock(context, name, () =>
       isJob(context, name) ? setOfJob(context, name, image) : setOfService(context, name, image, generation),
     );
     await recordImage(context, name, by);

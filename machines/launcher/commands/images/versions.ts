@@ -12,10 +12,10 @@ import { namesWith } from "../../../runtime/model/paths";
 import type { Host } from "../../../runtime/system/ports";
 import { readJob, readJobDefinition } from "../../jobs/job-files";
 import { readDefinition } from "../../model/declared";
-import { holding } from "../command";
+import { withNamedLock } from "../command";
 import { hasFailed, isUnproven } from "./failed-versions";
 
-const KEPT = 3;
+const RETAINED = 3;
 
 export type Version = StoredVersion;
 
@@ -43,20 +43,20 @@ export function readVersions(host: Host): Version[] {
 
 /** Adds versions, and forgets the oldest ones of each image. */
 export function addVersions(host: Host, versions: readonly Version[]): Promise<void> {
-  return holding(host, "versions", async () =>
+  return withNamedLock(host, "versions", async () =>
     host.files.write(fileOf(host), formatVersions(newest([...versions, ...readVersions(host)]))),
   );
 }
 
 function newest(versions: Version[]): Version[] {
   const keyOf = ({ generation, image }: Version): string => `${generation} ${image}`;
-  const kept = new Map<string, Set<string>>();
+  const retained = new Map<string, Set<string>>();
   return versions
     .sort((a, b) => (keyOf(a) < keyOf(b) ? 1 : -1))
     .filter(({ image }) => {
-      const images = kept.get(repositoryOf(image)) ?? new Set();
-      if (images.has(image) || images.size >= KEPT) return false;
-      kept.set(repositoryOf(image), images.add(image));
+      const images = retained.get(repositoryOf(image)) ?? new Set();
+      if (images.has(image) || images.size >= RETAINED) return false;
+      retained.set(repositoryOf(image), images.add(image));
       return true;
     });
 }

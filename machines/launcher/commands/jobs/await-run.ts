@@ -22,7 +22,7 @@ export const awaitRun: Handler<"await-run"> = {
     for (;;) {
       const job = readJob(context, name);
       if (job === undefined) return { hasSucceeded: false, reason: `${name} was removed` };
-      await planner.ask(job);
+      await planner.queryCalendar(job);
       const result = await wait.resultOf(job, planner.plan(job));
       if (result !== undefined) return result;
       if (!(await context.pause(LOOK_SEC))) throw new Failure("nobody waits for the run");

@@ -5,7 +5,7 @@ import { volumeResources } from "../../../runtime/model/definition";
 import { secondsOf } from "../../../runtime/model/ids";
 import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";
-import { askOthers } from "../../completions/shared-file";
+import { queryOthers } from "../../completions/shared-file";
 import { handOverFile } from "../../hand-over/files";
 import { takeOverJob } from "../../hand-over/jobs";
 import { checkSchedule, localText, nextTime } from "../../jobs/calendar";
@@ -82,19 +82,19 @@ async function install(
   files.makeFolder(paths.jobs, 0o700);
   await noteJobVersion(context, job);
   installPin(context, job, pin);
-  const kept = takeOverJob(context, { name: job, hash }, installed);
+  const preserved = takeOverJob(context, { name: job, hash }, installed);
   const continued = hasMoved || installed?.hash === hash ? installed : undefined;
-  const former = continued ? [...formerHashes(context, job), continued.hash] : (kept?.job?.former ?? []);
+  const former = continued ? [...formerHashes(context, job), continued.hash] : (preserved?.job?.former ?? []);
   writeFormerHashes(
     context,
     job,
     former.filter((one) => one !== hash),
   );
   const declaredAt =
-    (continued ?? kept?.job)?.declaredAt ??
+    (continued ?? preserved?.job)?.declaredAt ??
     (await startOfSchedule(context, { name: job, hash }, timeOfDeploy(context, generation, options)));
-  const stoppedAt = options.staysStopped ? context.clock.now() : kept?.pausedAt;
-  const cause = options.staysStopped ? undefined : kept?.stoppedFor;
+  const stoppedAt = options.staysStopped ? context.clock.now() : preserved?.pausedAt;
+  const cause = options.staysStopped ? undefined : preserved?.stoppedFor;
   if (stoppedAt !== undefined)
     files.write(jobFile(context, job, "stopped"), stopFileText({ at: stoppedAt, cause }));
   files.write(jobFile(context, job, "json"), `${JSON.stringify(definition)}\n`);
@@ -127,7 +127,7 @@ async function startOfSchedule(
 ): Promise<number> {
   const now = Math.floor(host.clock.now());
   if (now - deployedAt < SAME_CLOCK_SEC || host.files.exists(jobFile(host, name, "runs"))) return deployedAt;
-  const others = await askOthers<SharedJob>(host, "jobs");
+  const others = await queryOthers<SharedJob>(host, "jobs");
   return others.find((one) => one.name === name && one.hash === hash)?.declaredAt ?? now;
 }
 
@@ -148,8 +148,8 @@ async function checkScheduleOf(
 ): Promise<void> {
   if (schedule === undefined) return;
   const { processes, files, clock } = host;
-  const verdict = await checkSchedule(processes, schedule);
-  if (verdict === "no-systemd")
+  const result = await checkSchedule(processes, schedule);
+  if (result === "no-systemd")
     throw new Failure(`${job}: a schedule needs systemd-analyze; install the package systemd`);
   const zoneFile = `/usr/share/zoneinfo/${zone}`;
   // A name such as Europe is a folder there.
@@ -158,7 +158,7 @@ async function checkScheduleOf(
       `${job}: 'timeZone' must be known to the masters, got "${zone}"; use a name in /usr/share/zoneinfo, or install tzdata there`,
     );
   }
-  if (verdict === "invalid") {
+  if (result === "invalid") {
     throw new Failure(
       `${job}: 'schedule' must be a calendar event of systemd without a time zone, like "Mon..Fri 03:00", got "${schedule}"`,
     );

@@ -3,7 +3,7 @@ import type { Shortage } from "../../../protocol/requests/waits";
 import { jobFile, jobNames, readJobDefinition } from "../../jobs/job-files";
 import { mayRun, occupiedAgents, shortageOf } from "../../jobs/shortage";
 import { readServices } from "../../model/declared";
-import { hasRoom } from "../../model/room";
+import { hasCapacity } from "../../model/capacity";
 import type { Context } from "../command";
 
 /** The requests of one deploy share a view of this age. */
@@ -25,7 +25,7 @@ export async function shortages(context: Context, { job, beside }: Choice): Prom
   if (jobs.length === 0) return [];
   // This view has no tasks, so it is quick on a large cluster.
   const { agents, leader } = await launcher.view(AGE_SEC, "");
-  const waiting = jobs.filter(({ needs }) => !agents.some((agent) => hasRoom(agent, needs)));
+  const waiting = jobs.filter(({ needs }) => !agents.some((agent) => hasCapacity(agent, needs)));
   if (leader === undefined || waiting.length === 0) return [];
   const view = await launcher.view(AGE_SEC);
   // An agent that a new leader does not know yet may have capacity.

@@ -18,7 +18,7 @@ export const JOB_STATUS: Handler<"jobs"> = {
     const refusals = Map.groupBy(readRefusals(context), ({ service }) => service);
     const states: JobState[] = [];
     for (const job of jobNames(context).flatMap((name) => readJob(context, name) ?? [])) {
-      await planner.ask(job);
+      await planner.queryCalendar(job);
       const refused = refusals.get(job.name)?.map(({ text }) => text);
       states.push({ ...stateOf(context, job, planner.plan(job), planner.now()), refused });
     }

@@ -2,13 +2,13 @@ import type { Host } from "../../../runtime/system/ports";
 import { jobNames, statusFiles } from "../../jobs/job-files";
 import { METRICS_ASSET } from "../../jobs/metrics";
 import { linkAsset, unlinkAsset } from "../assets";
-import { holding } from "../command";
+import { withNamedLock } from "../command";
 
 /** All jobs share the link, and a deploy may install one while it removes another. */
 const LOCK = "jobs";
 
 export function serveMetrics(host: Host): Promise<void> {
-  return holding(host, LOCK, async () => {
+  return withNamedLock(host, LOCK, async () => {
     if (!(await linkAsset(host, METRICS_ASSET, statusFiles(host).metrics)))
       host.log("the Mesos master on this host does not serve the metrics of jobs");
   });
@@ -21,7 +21,7 @@ export async function removeMetrics(host: Host): Promise<void> {
 }
 
 export function removeMetricsWithoutJobs(host: Host): Promise<void> {
-  return holding(host, LOCK, async () => {
+  return withNamedLock(host, LOCK, async () => {
     if (jobNames(host).length === 0) await removeMetrics(host);
   });
 }

@@ -4,7 +4,7 @@ import { noteRemoval } from "../../model/removals";
 import { formerSharersFile } from "../../model/sharers";
 import { pruneArchives } from "../../model/task-files";
 import { unlinkAssets } from "../assets";
-import { changing, type Command, type Context, Failure, requireName } from "../command";
+import { withTaskLock, type Command, type Context, Failure, requireName } from "../command";
 import { awaitGone } from "../ending";
 import { removeImageStore } from "../install/programs";
 import { removeUnits } from "../install/units";
@@ -27,7 +27,7 @@ async function leaveHost(context: Context): Promise<void> {
 
 /** Removes a job from this master, and ends its run on whichever agent. It takes the job's lock, and succeeds if nothing of it is left. */
 export function removeJob(context: Context, job: string): Promise<void> {
-  return changing(context, job, () => removeLockedJob(context, job));
+  return withTaskLock(context, job, () => removeLockedJob(context, job));
 }
 
 /** Removes a job. The caller must hold the lock. */

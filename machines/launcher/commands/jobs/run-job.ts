@@ -3,14 +3,14 @@ import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";
 import { formerHashes, type Job, jobFile, statusFiles } from "../../jobs/job-files";
 import { Planner } from "../../jobs/planner";
-import { changing } from "../command";
+import { withTaskLock } from "../command";
 import { requireJob } from "./planned";
 
 /** With `isOnce`, a deploy continues the run of an interrupted one. */
 export const runJob: Handler<"run-job"> = {
   run(context, params) {
     const { name } = requireJob(context, params.name);
-    return changing(context, name, async () => {
+    return withTaskLock(context, name, async () => {
       const job = requireJob(context, name);
       const named = params.isOnce ? earlierRun(context, job) : params.time;
       // A second ahead, so that it is later than a run that is being started.

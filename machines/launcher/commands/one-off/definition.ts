@@ -11,7 +11,7 @@ import {
   type TaskInfo,
   volumeResources,
 } from "../../../runtime/model/definition";
-import { amountOf } from "../../model/room";
+import { amountOf } from "../../model/capacity";
 import { isOfVolume } from "../../model/volume-use";
 
 /** It reserves the least that Mesos offers, so that it fits into a full cluster, and a crashing service can restart. */
@@ -96,8 +96,8 @@ function programOf(
 ): CommandInfo {
   if (command.length === 0 && entrypoint === undefined) return own;
   if (entrypoint === undefined && own.value === undefined) return { ...own, arguments: command };
-  const words = [...(entrypoint ?? own.arguments?.slice(0, entrypointWords) ?? []), ...command];
-  return { ...own, shell: false, value: words[0], arguments: words };
+  const args = [...(entrypoint ?? own.arguments?.slice(0, entrypointWords) ?? []), ...command];
+  return { ...own, shell: false, value: args[0], arguments: args };
 }
 
 /** Also for a service with `hostPorts`: on its agent's network, the task could take the service's port. */

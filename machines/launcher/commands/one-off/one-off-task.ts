@@ -8,11 +8,11 @@ import { pinned } from "../../pins/pins";
 import { forMesos } from "../../services/container-start";
 import { withStoredSecrets } from "../../services/preparation";
 import { fillDefinition, forAgent, withMounts } from "../../services/volume-mounts";
-import { volumesObstacle } from "../../services/volumes";
+import { volumesBlocker } from "../../services/volumes";
 import { type Context, Failure, requireName } from "../command";
 import { requireAmendment, requireCurrent } from "../services/service-files";
 import { oneOffDefinition, withoutImageVolumes } from "./definition";
-import { placeOf, requireRoom } from "./placement";
+import { oneOffPlacement, requireCapacity } from "./placement";
 import { sourceOf } from "./source";
 
 /** Begins the last part of the id of the one-off task that fills them. */
@@ -22,13 +22,13 @@ const FILL = "fill";
  * The definition for `run SERVICE`, with its secrets and files. The caller must hold the lock on offers until it has submitted it, so
  * that no task takes the volumes meanwhile.
  *
- * @param isPatient whether to return `busy` if the service is stopped, but a task that may end soon still has its volumes. Otherwise they
+ * @param waitsForVolumes whether to return `busy` if the service is stopped, but a task that may end soon still has its volumes. Otherwise they
  * become read-only
  */
 export async function oneOffTask(
   context: Context,
   request: OneOffRequest,
-  isPatient: boolean,
+  waitsForVolumes: boolean,
 ): Promise<{ json: string } | "busy" | "unfilled"> {
   const name = requireName(request.service);
   const { task, installed, wanted, isOff, mayBeUnfilled } = sourceOf(context, name);
@@ -40,21 +40,21 @@ export async function oneOffTask(
   const use = readVolumeUse(context, name, own);
   const exclusive = [...use].flatMap(([volume, sharers]) => (sharers.includes(name) ? [] : volume));
   const mayBeAlone = exclusive.length > 0 && isOff;
-  const obstacle = mayBeAlone ? await volumesObstacle(context, view, task, use) : undefined;
-  const isAlone = mayBeAlone && obstacle === undefined;
+  const blocker = mayBeAlone ? await volumesBlocker(context, view, task, use) : undefined;
+  const isAlone = mayBeAlone && blocker === undefined;
   const readOnly = isAlone || request.writeVolumes === true ? [] : exclusive;
   // An agent lists the task that has filled them until it has deleted its image, which is slow under load.
-  const mayWait = isPatient || obstacle?.heldBy?.includes(`.alone.${FILL}`);
-  if (obstacle !== undefined && readOnly.length > 0 && mayWait) return "busy";
-  if (request.fill === "check" && mayBeUnfilled && use.size > 0 && obstacle === undefined) return "unfilled";
+  const mayWait = waitsForVolumes || blocker?.usedBy?.includes(`.alone.${FILL}`);
+  if (blocker !== undefined && readOnly.length > 0 && mayWait) return "busy";
+  if (request.fill === "check" && mayBeUnfilled && use.size > 0 && blocker === undefined) return "unfilled";
 
-  const { agents, place } = placeOf(own, view.agents, isAlone);
+  const { agents, place } = oneOffPlacement(own, view.agents, isAlone);
   const fills = request.fill === "now";
   const id = oneOffId({ service: name, isAlone }, `${fills ? FILL : ""}${randomBytes(6).toString("hex")}`);
   const { entrypointWords = 0 } = requireAmendment(context, name);
   const placed = forAgent(own, use);
   const definition = oneOffDefinition(placed, request, { id, entrypointWords, readOnly, place });
-  requireRoom(definition, agents);
+  requireCapacity(definition, agents);
   if (fills) {
     const { task_id, resources, limits, labels } = definition;
     const fill = fillDefinition(task, placed);
@@ -62,7 +62,7 @@ export async function oneOffTask(
   }
   const fetched = await withStoredSecrets(context, id.replaceAll(".", "-"), withMounts(definition));
   if ("problem" in fetched) throw new Failure(fetched.problem);
-  if (readOnly.length > 0) context.log(readOnlyNote(name, own, readOnly, obstacle?.why));
+  if (readOnly.length > 0) context.log(readOnlyNote(name, own, readOnly, blocker?.why));
   return forMesos(context, name, fetched.definition);
 }
 
@@ -70,14 +70,12 @@ function readOnlyNote(
   name: string,
   { container }: TaskInfo,
   volumes: readonly string[],
-  obstacle?: string,
+  blocker?: string,
 ): string {
   const paths = (container.volumes ?? [])
     .filter((mount) => mount.mode === "RW" && volumes.some((one) => isOfVolume(mount.host_path, one)))
     .map((mount) => mount.container_path);
   const [why, fix] =
-    obstacle === undefined
-      ? [`${name} may be writing there`, "stop it first"]
-      : [obstacle, "try again later"];
+    blocker === undefined ? [`${name} may be writing there`, "stop it first"] : [blocker, "try again later"];
   return `${paths.join(", ")} ${paths.length > 1 ? "are" : "is"} read-only, because ${why}; to write, ${fix}, or add --write-volumes`;
 }

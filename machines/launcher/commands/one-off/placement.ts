@@ -2,7 +2,7 @@
 import { type Scalar, sharedResource, type TaskInfo } from "../../../runtime/model/definition";
 import type { Agent } from "../../../runtime/model/view";
 import { hasFormat, needsFormat, oldAgentsText } from "../../model/format";
-import { freeOn, hasRoom, needsText } from "../../model/room";
+import { freeOn, hasCapacity, needsText } from "../../model/capacity";
 import { Failure } from "../command";
 import { LITTLE, scalar } from "./definition";
 
@@ -11,7 +11,7 @@ import { LITTLE, scalar } from "./definition";
  *
  * @throws Failure with the fix if there is none
  */
-export function placeOf(
+export function oneOffPlacement(
   { resources }: TaskInfo,
   all: readonly Agent[],
   isAlone: boolean,
@@ -34,12 +34,12 @@ export function placeOf(
 /** With all of a volume, Mesos itself keeps a second such task away. A share leaves the volume to the service. */
 function claimOf(agent: Agent, volume: string, isAlone: boolean): Scalar {
   const [whole, share] = [scalar(volume, 1), scalar(sharedResource(volume), LITTLE)];
-  return isAlone && hasRoom(agent, [whole]) ? whole : share;
+  return isAlone && hasCapacity(agent, [whole]) ? whole : share;
 }
 
 /** @throws Failure that says what the task needs and what is free, if it fits on none of these agents */
-export function requireRoom({ resources }: TaskInfo, agents: readonly Agent[]): void {
-  if (agents.some((agent) => hasRoom(agent, resources))) return;
+export function requireCapacity({ resources }: TaskInfo, agents: readonly Agent[]): void {
+  if (agents.some((agent) => hasCapacity(agent, resources))) return;
   const free = agents
     .slice(0, 3)
     .map(

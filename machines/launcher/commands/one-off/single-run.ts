@@ -6,7 +6,7 @@ import { NO_LEADER } from "../../../runtime/model/view";
 import type { RunningProcess } from "../../../runtime/system/ports";
 import { type Status, SUBMITTED, SUBSCRIBED } from "../../daemon/execute-output";
 import { startExecute } from "../../daemon/mesos-execute";
-import { needsText } from "../../model/room";
+import { needsText } from "../../model/capacity";
 import { type Context, Failure } from "../command";
 import { SandboxFile, type Stream, STREAMS } from "../reports/sandbox";
 

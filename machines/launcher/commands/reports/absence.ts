@@ -9,7 +9,7 @@ import { reasonToWait } from "../../model/decision";
 import type { Installed } from "../../model/declared";
 import { hasFormat } from "../../model/format";
 import type { TaskRecord } from "../../model/record";
-import { hasRoom } from "../../model/room";
+import { hasCapacity } from "../../model/capacity";
 
 export type Absence = Pick<ReplicaStatus, "last_state" | "lacks_room"> & { readonly why: string };
 
@@ -31,7 +31,7 @@ export function absenceOf(
     last?.status !== undefined && last.status.state === last.state ? reasonOf(last.status) : undefined;
   const waits = reasonToWait(decision);
   const rest = restSec > 0 && restSec < Infinity && `the next try is in ${Math.ceil(restSec)}s`;
-  const lack = (refusal ?? waits) === undefined ? noRoom(agents, task.resources) : undefined;
+  const lack = (refusal ?? waits) === undefined ? capacityShortage(agents, task.resources) : undefined;
   const why = refusal ?? waits ?? [ending, rest, lack].filter(Boolean).join("; ");
   return { last_state: last?.state ?? null, why, lacks_room: lack === undefined ? undefined : true };
 }
@@ -52,20 +52,20 @@ export function recentLackOfMemory(attempts: readonly Attempt[], now: number): s
   return last && reasonOf(last);
 }
 
-function noRoom(agents: readonly Agent[], needs: Installed["resources"]): string | undefined {
-  if (agents.some((agent) => hasRoom(agent, needs))) return undefined;
+function capacityShortage(agents: readonly Agent[], needs: Installed["resources"]): string | undefined {
+  if (agents.some((agent) => hasCapacity(agent, needs))) return undefined;
   const named = agents.every(hasFormat) ? needs.filter(({ name }) => name !== FORMAT_RESOURCE) : needs;
-  return `no agent has this free: ${named.map(inWords).join(", ")}`;
+  return `no agent has this free: ${named.map(needText).join(", ")}`;
 }
 
-function inWords(need: Scalar | Ranges): string {
+function needText(need: Scalar | Ranges): string {
   const amount = need.type === "SCALAR" ? need.scalar.value : need.ranges.range[0]?.begin;
-  const words: Readonly<Record<string, string>> = {
+  const texts: Readonly<Record<string, string>> = {
     cpus: `${amount} CPUs`,
     mem: `${amount} MiB`,
     ports: `port ${amount}`,
     spread: "no other replica of it",
     [FORMAT_RESOURCE]: "the features of a renewed agent",
   };
-  return words[need.name] ?? need.name;
+  return texts[need.name] ?? need.name;
 }

@@ -2,7 +2,7 @@
 import { type TaskInfo, volumeResources } from "../../../runtime/model/definition";
 import type { View } from "../../../runtime/model/view";
 import { hasFormat, needsFormat, oldAgentsText } from "../../model/format";
-import { freeOn, hasRoom, needsText } from "../../model/room";
+import { freeOn, hasCapacity, needsText } from "../../model/capacity";
 
 export function freeLines({ agents }: View): string[] {
   return agents
@@ -15,14 +15,14 @@ export function freeLines({ agents }: View): string[] {
 }
 
 /** Why a task gets no offer. */
-export function hintsOnRoom({ agents }: View, replica: string, needs: TaskInfo["resources"]): string[] {
+export function capacityHints({ agents }: View, replica: string, needs: TaskInfo["resources"]): string[] {
   const active = agents.filter(({ isActive }) => isActive);
   const old = needsFormat(needs) ? active.filter((agent) => !hasFormat(agent)) : [];
   const volumes = volumeResources(needs);
   const sizes = needs.filter(({ name }) => name === "cpus" || name === "mem");
   const full = active.filter(
     (agent) =>
-      volumes.length > 0 && volumes.every((name) => name in agent.resources) && !hasRoom(agent, sizes),
+      volumes.length > 0 && volumes.every((name) => name in agent.resources) && !hasCapacity(agent, sizes),
   );
   return [
     ...(old.length > 0 ? [oldAgentsText(old)] : []),

@@ -182,7 +182,7 @@ class Wait {
         [mostRunning, deadline] = [running, clock.elapsed() + this.timeoutSec];
       const lacks = this.withQueued(progress.lacks, lacking);
       const stableSec = this.stableSecOf(progress);
-      const verdict = stability.verdict(
+      const decision = stability.evaluate(
         clock.elapsed(),
         deadline,
         progress.runs,
@@ -190,7 +190,7 @@ class Wait {
         stableSec,
       );
       this.emitChanges(lacks, completed, isFirst ? "runs as declared" : "is TASK_RUNNING");
-      if (verdict === "done")
+      if (decision === "done")
         return !isFirst && completed.size < wanted.length ? Math.min(stableSec, this.stableSec) : undefined;
       // The later version may have reached this master since the wait began.
       if (lacking.length > 0 && firstOvertaken(this.all, view.tasks, clock.now(), context.periods.STABLE_SEC))
@@ -201,12 +201,12 @@ class Wait {
       );
       const records = new Map(lacking.map((want) => [want, readRecord(context, want.id)]));
       await this.failIfRefused(view, records);
-      await this.update.makeRoom(
+      await this.update.preemptOutgoing(
         view,
         lacking.filter(({ replica }) => lacks.get(replica)?.state === "absent"),
       );
-      this.update.leaveIfStarting(view, verdict === "late");
-      if (verdict === "late") return this.failLate(view, lacks);
+      this.update.leaveIfStarting(view, decision === "late");
+      if (decision === "late") return this.failLate(view, lacks);
       await this.failIfCrashing(view, records, deadline);
       await this.tellRepeatedEnd(view, records, deadline);
       const pause = progress.isNear ? NEAR_SEC : FAR_SEC;
@@ -285,8 +285,8 @@ class Wait {
     if (view.leader === undefined) return;
     const waitedSec = context.clock.elapsed() - (deadline - timeoutSec);
     for (const [want, record] of records) {
-      const patience = { waitedSec, limitSec: timeoutSec, givesUp: this.update.givesUp };
-      if (!isHopeless(context, want, record, view.tasks, patience)) continue;
+      const limits = { waitedSec, limitSec: timeoutSec, givesUp: this.update.givesUp };
+      if (!isHopeless(context, want, record, view.tasks, limits)) continue;
       const serves = view.tasks.some(({ replica, isLive }) => isLive && replica === want.replica);
       const state = serves ? "still runs its old version" : "is down";
       const why = `${want.replica} ${state}, and its new version has failed ${record.failures} times in a row`;

@@ -16,7 +16,7 @@ const LEAST_SEC = 60;
 const USUAL_LIMIT_SEC = 600;
 
 /** Whether a replica has had its chance, after `waitedSec` of its time limit. */
-export function keepsCrashing(
+export function isCrashLooping(
   { state, failures, ownEnds = 0 }: TaskRecord,
   waitedSec: number,
   limitSec: number,
@@ -44,7 +44,7 @@ export function isHopeless(
   tasks: readonly Task[],
   { waitedSec, limitSec, givesUp = false }: WaitLimits,
 ): boolean {
-  if (!keepsCrashing(record, waitedSec, limitSec)) return false;
+  if (!isCrashLooping(record, waitedSec, limitSec)) return false;
   const live = tasks.filter(({ replica, isLive }) => isLive && replica === want.replica);
   if (live.some(({ hash }) => !givesUp || hash === want.hash)) return false;
   const previous = readPrevious(host, want.service);

@@ -97,7 +97,7 @@ function lackOf(found: Task | undefined, all: readonly Task[]): Standing | undef
   return other && { state: "replacing", text: `runs, but ${other.id} is still there` };
 }
 
-export type Verdict = "done" | "late" | "again";
+export type WaitDecision = "done" | "late" | "again";
 
 /** Decides whether a wait is over. The same tasks must run for some seconds. If they began before the deadline, they get that time. */
 export class Stability {
@@ -110,13 +110,13 @@ export class Stability {
    * @param ageSec for how long they have been running by their agents' clocks, which may be ahead
    * @param stableSec for how long they must run, if that is not the usual time
    */
-  public verdict(
+  public evaluate(
     now: number,
     deadline: number,
     runs: string,
     ageSec: number,
     stableSec = this.stableSec,
-  ): Verdict {
+  ): WaitDecision {
     const hasChanged = runs !== this.runs;
     if (hasChanged) [this.runs, this.stableAt] = [runs, now - Math.max(ageSec, 0) + stableSec];
     if (now >= deadline && (hasChanged || runs === "")) return "late";

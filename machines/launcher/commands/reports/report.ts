@@ -1,5 +1,5 @@
 /** Reports why a replica of a service does not start. */
-import { MISFIT_FILE } from "../../../../lib/contracts/image-settings";
+import { CONFIGURATION_ERROR_FILE } from "../../../../lib/contracts/image-settings";
 import type { ReplicaReport } from "../../../protocol/requests/waits";
 import { IMAGE_NOT_FOUND } from "../../../protocol/script-lines";
 import { fillId, parseTaskId } from "../../../runtime/model/ids";
@@ -11,7 +11,7 @@ import { type Attempt, attemptsIn, reasonOf } from "../../model/attempts";
 import { readDefinition, type Wanted } from "../../model/declared";
 import { readRecord, type TaskRecord } from "../../model/record";
 import { droppedOf } from "../../protection/refusals";
-import { freeLines, hintsOnRoom } from "./agent-hints";
+import { freeLines, capacityHints } from "./agent-hints";
 import { readNote, SandboxFile, type Stream, STREAMS } from "./sandbox";
 
 /** Lines of each output in a report, and while the wait goes on. */
@@ -44,7 +44,7 @@ export async function reportOn(
       ? await written(host, view, replica, attempts)
       : [
           ...part("what is free on the agents:", freeLines(view)),
-          ...hintsOnRoom(view, replica, readDefinition(host, id)?.resources ?? []),
+          ...capacityHints(view, replica, readDefinition(host, id)?.resources ?? []),
         ]),
     ...(waits === undefined ? [] : [`${replica} waits: ${waits}`]),
     ...(dropped.length > 0 ? part(`connections of ${service} that were dropped:`, dropped) : []),
@@ -98,7 +98,7 @@ export async function missingImage(host: Host, { replica, hash }: Wanted): Promi
 /** Why the last failed run of a definition does not fit its image, if that is why it failed. */
 export async function refusalOfImage(host: Host, view: View, hash: string): Promise<string | undefined> {
   const failed = await lastFailure(host, hash);
-  const text = failed && (await readNote(host, view, failed, MISFIT_FILE));
+  const text = failed && (await readNote(host, view, failed, CONFIGURATION_ERROR_FILE));
   return text ? plainLine(text) : undefined;
 }
 
@@ -120,8 +120,8 @@ function stateOf({ status, state }: Attempt): string {
 
 function attemptText(attempt: Attempt): string {
   const { reason, message } = attempt.status ?? {};
-  const words = [stateOf(attempt), reason, message?.replaceAll("\n", "\\n")];
-  return words.filter(Boolean).join(", ");
+  const fields = [stateOf(attempt), reason, message?.replaceAll("\n", "\\n")];
+  return fields.filter(Boolean).join(", ");
 }
 
 function part(heading: string, lines: readonly string[]): string[] {

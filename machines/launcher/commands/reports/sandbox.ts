@@ -36,12 +36,12 @@ export class SandboxFile {
   }
 
   public async size(): Promise<number | undefined> {
-    return (await this.ask("offset=-1"))?.offset;
+    return (await this.request("offset=-1"))?.offset;
   }
 
   /** The text at an offset as it is. `length` is at most `PART_BYTES`. */
   public async part(offset: number, length: number): Promise<string | undefined> {
-    return (await this.ask(`offset=${offset}&length=${length}`))?.data;
+    return (await this.request(`offset=${offset}&length=${length}`))?.data;
   }
 
   /** The text between two offsets, without NUL. */
@@ -89,7 +89,7 @@ export class SandboxFile {
     return (await this.read(from, size))?.split("\n").slice(from > 0 ? 1 : 0);
   }
 
-  private async ask(query: string): Promise<{ offset?: number; data?: string } | undefined> {
+  private async request(query: string): Promise<{ offset?: number; data?: string } | undefined> {
     return parseJson(await this.mesos.read(this.endpoint, `${this.path}&${query}`));
   }
 }

@@ -60,9 +60,9 @@ export async function statusOf(
   const tasksOf = tasksByReplica(services, state, view);
   const { code } = await host.processes.run("systemctl", ["is-active", "--quiet", "mesos-launcher.service"]);
   const isDown = code === NOT_ACTIVE;
-  let asked: Map<string, Attempt[]> | undefined;
+  let cached: Map<string, Attempt[]> | undefined;
   const attempts = async () =>
-    (asked ??= Map.groupBy(attemptsIn(await host.mesos.tasks()), (attempt) => attempt.task));
+    (cached ??= Map.groupBy(attemptsIn(await host.mesos.tasks()), (attempt) => attempt.task));
   const growing = new Set(view.tasks.filter(({ mayGrow }) => mayGrow).map(({ id }) => id));
   const refusals = Map.groupBy(readRefusals(host), ({ service }) => service);
   const released = new Map(readLive(host)?.tasks.map((task) => [task.name, task]));

@@ -5,7 +5,7 @@ import type { Handler } from "../../api/handler";
 import { jobNames, readJobDefinition } from "../../jobs/job-files";
 import { isDamaged } from "../../model/damage";
 import { readDefinition, readServices } from "../../model/declared";
-import { heldDefinitions } from "../../updates/records";
+import { retainedDefinitions } from "../../updates/records";
 import { readPrevious } from "../services/previous";
 import { previousFile } from "../services/service-files";
 
@@ -14,7 +14,7 @@ export const volumeUses: Handler<"volume-uses"> = {
     const services = [...readServices(context).values()].map(({ name, installed, damaged }) => ({
       name,
       current: installed.map(({ id }) => readDefinition(context, id)),
-      held: [...readPrevious(context, name), ...heldDefinitions(context, name)],
+      held: [...readPrevious(context, name), ...retainedDefinitions(context, name)],
       isDamaged: damaged.length > 0 || isDamaged(context, previousFile(context, name)),
     }));
     const jobs = jobNames(context).map((name) => ({

@@ -2,7 +2,7 @@ import type { WaitEvent } from "../../../protocol/requests/waits";
 import { portKey, type Uncertified, routeKey } from "../../../../lib/contracts/router";
 import { parseJson } from "../../../runtime/model/definition";
 import { hostOf } from "../../../runtime/model/mesos-json";
-import { askLeader } from "../../feed/ask-leader";
+import { callLeader } from "../../feed/call-leader";
 import { readShared, routersAmong } from "../../routes/router";
 import { parseRouting, routesFile, routesIn } from "../../routes/service-routes";
 import { WaitEnd } from "../../updates/awaited";
@@ -55,7 +55,7 @@ async function awaitRouters(context: Context): Promise<void> {
 export async function behind(context: Context): Promise<string[]> {
   const view = await context.launcher.view(context.periods.VIEW_SEC);
   if (view.leader === undefined) return ["any agent"];
-  const confirmed = new Set((await askLeader(context, view, { awaitsRouters: true }))?.confirmed);
+  const confirmed = new Set((await callLeader(context, view, { awaitsRouters: true }))?.confirmed);
   // Agents that are lost have no router that answers.
   return routersAmong(context, view.agents)
     .filter(({ isActive, endpoint }) => isActive && !confirmed.has(hostOf(endpoint)))
@@ -72,7 +72,7 @@ async function reportCertificates(
   const { clock, periods } = context;
   const begin = clock.elapsed();
   let lacking = await uncertified(context, hosts);
-  while (clock.elapsed() - begin < patienceFor(lacking, periods.CERTIFICATE_SEC)) {
+  while (clock.elapsed() - begin < certificateTimeoutSec(lacking, periods.CERTIFICATE_SEC)) {
     await clock.sleep(2);
     lacking = await uncertified(context, hosts);
   }
@@ -82,7 +82,7 @@ async function reportCertificates(
   context.log("the masters keep trying, and HTTP works meanwhile; for news, run: npx cdktf-mesos status");
 }
 
-function patienceFor(lacking: readonly Uncertified[], orderSec: number): number {
+function certificateTimeoutSec(lacking: readonly Uncertified[], orderSec: number): number {
   if (lacking.some(({ awaits }) => awaits === "order")) return orderSec;
   // The leading master may have asked before the routers served the name.
   return lacking.some(({ awaits }) => awaits === "routers") ? orderSec / 3 : 0;

@@ -7,12 +7,12 @@ import { COMPLETIONS_ASSET, otherLaunchers, sharedFile } from "../../completions
 import { amendedNames, amendmentFile, readAmendment } from "../../model/amendment";
 import { REPAIR } from "../../model/damage";
 import { readService } from "../../model/declared";
-import { keepFormerSharers } from "../../model/sharers";
-import { formerLinksFolder, keepFormerLinks } from "../../protection/policies";
+import { retainFormerSharers } from "../../model/sharers";
+import { formerLinksFolder, retainFormerLinks } from "../../protection/policies";
 import { ALL_POLICIES } from "../../protection/publisher";
 import { linkAsset } from "../assets";
 import { ownsAs } from "../change-of-kind";
-import { changing, type Command, type Context, Failure, requireName } from "../command";
+import { withTaskLock, type Command, type Context, Failure, requireName } from "../command";
 import {
   allClaims,
   type Claim,
@@ -49,14 +49,14 @@ export const amendServices: Command = {
       if (owner !== undefined)
         await addClaim(context, name, { ...owner, kind: jobs.includes(name) ? "job" : "service" });
       if (text !== (context.files.read(amendmentFile(context, name))?.trim() ?? "{}"))
-        await changing(context, name, () => amendService(context, name, text, stack));
+        await withTaskLock(context, name, () => amendService(context, name, text, stack));
     }
     await context.launcher.reload(ALL_POLICIES);
     await serveAddresses(context);
     await serveCompletions(context, stack);
     // Such a program has no last provisioner, which would end the services that a failed deploy has left.
-    const hasLastStep = stack.some((name) => readAmendment(context, name)?.policy?.keepsFormer);
-    if (owner !== undefined && !hasLastStep) await endOutgoing(context, owner);
+    const hasLastProvisioner = stack.some((name) => readAmendment(context, name)?.policy?.keepsFormer);
+    if (owner !== undefined && !hasLastProvisioner) await endOutgoing(context, owner);
   },
 };
 
@@ -66,7 +66,7 @@ async function inherit(context: Context, owner: Owner, declared: readonly string
   const states = statesOf(owner, claims, declared);
   for (const [name, claim] of claims) {
     if (claim.id === owner.id || !states.has(claim.id) || declared.includes(name)) continue;
-    await changing(context, name, async () =>
+    await withTaskLock(context, name, async () =>
       writeClaims(context, name, withClaim(readClaims(context, name), { ...claim, ...owner })),
     );
   }
@@ -78,7 +78,7 @@ async function addClaim(context: Context, name: string, claim: Claim): Promise<v
   // If a job becomes a service, or the reverse, the installation must see whose the old one is.
   const kind = kindOf(context, name);
   if (kind !== claim.kind && ownsAs(context, name, kind, claim)) return;
-  await changing(context, name, async () =>
+  await withTaskLock(context, name, async () =>
     writeClaims(context, name, withClaim(readClaims(context, name), claim)),
   );
 }
@@ -108,8 +108,8 @@ async function serveCompletions(context: Context, names: readonly string[]): Pro
 async function amendService(context: Context, name: string, text: string, stack: string[]): Promise<void> {
   const amendment = parseJson<Amendment>(text);
   if (amendment === undefined) throw new Failure(`${name}: its amendment is damaged; ${REPAIR}`);
-  keepFormerLinks(context, name, amendment.policy);
-  keepFormerSharers(context, name, amendment.sharers ?? {}, stack);
+  retainFormerLinks(context, name, amendment.policy);
+  retainFormerSharers(context, name, amendment.sharers ?? {}, stack);
   // Written last, so that a retry repeats what this try has missed.
   context.files.write(amendmentFile(context, name), `${text}\n`);
   if (readService(context, name).installed.length > 0) await context.launcher.reload(name);

@@ -8,7 +8,7 @@ import { leads, readService } from "../../model/declared";
 import { stopFileText, readStop } from "../../model/stop";
 import { readScale, writeScale } from "../../model/scale";
 import { choiceOf } from "../../scaling/choices";
-import { changing, Failure, requireName } from "../command";
+import { withTaskLock, Failure, requireName } from "../command";
 import { awaitGone, awaitShutdown, endIfLeading, stillRuns } from "../ending";
 import { markRestart } from "./proven-mark";
 import { isJob, stoppedFile, requireCurrent, requireUndamaged, unstartedFile } from "./service-files";
@@ -29,7 +29,7 @@ function isStoppedByHand(host: Host, name: string): boolean {
 export const stopService: Handler<"stop"> = {
   async run(context, { name: given, cause }) {
     const name = requireName(given);
-    await changing(context, name, async () => {
+    await withTaskLock(context, name, async () => {
       if (isJob(context, name) || readService(context, name).installed.length > 0) {
         if (cause === undefined || !isStoppedByHand(context, name))
           context.files.write(stoppedFileOf(context, name), stopFileText({ at: context.clock.now(), cause }));
@@ -52,7 +52,7 @@ export const startService: Handler<"start"> = {
     !host.files.exists(unstartedFile(host, name)),
   async run(context, { name: given, isRestart, isOfOperation }) {
     const name = requireName(given);
-    return changing(context, name, async () => {
+    return withTaskLock(context, name, async () => {
       if (isOfOperation && isStoppedByHand(context, name)) return { staysStopped: true };
       if (isJob(context, name)) {
         context.files.remove(jobFile(context, name, "stopped"));
@@ -82,7 +82,7 @@ export const restartReplica: Handler<"restart-replica"> = {
   async run(context, { replica: given }) {
     const replica = requireName(given);
     const name = replica.replace(/-[^-]*$/, "");
-    await changing(context, name, async () => {
+    await withTaskLock(context, name, async () => {
       const service = readService(context, name);
       requireUndamaged(service);
       const own = service.installed.filter((one) => one.replica === replica);

@@ -5,7 +5,7 @@ import { MOST_REPLICAS, parseJson, type TaskInfo, volumeResources } from "../../
 import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";
 import { handOverFile, leftDownFile } from "../../hand-over/files";
-import { keepState, keptState, staysDown, takeOverRoutes } from "../../hand-over/services";
+import { preserveState, preservedState, staysDown, takeOverRoutes } from "../../hand-over/services";
 import { readCompletion, writeCompletion } from "../../model/completion";
 import { inUse, readDefinition, readService, type Service } from "../../model/declared";
 import { derive, hashOf } from "../../model/derivation";
@@ -29,7 +29,7 @@ import { noteVersion } from "../images/versions";
 import { takeOver } from "../owners";
 import { stagedSecrets, installFiles, requireGeneration, withSecrets, withUpload } from "../upload";
 import { outgoingServices } from "./outgoing";
-import { keepPrevious, readPrevious } from "./previous";
+import { retainPrevious, readPrevious } from "./previous";
 import { awaitedRoutesFile, stoppedFile, requireAmendment, unstartedFile } from "./service-files";
 import { kindOf } from "./remove-services";
 import { logStopped } from "./stop-task";
@@ -79,9 +79,9 @@ async function install(
   const taskOf = taskChooser(service, generation);
   const tasksOf = (length: number) =>
     Array.from({ length }, (_, index) => taskOf(`${name}-${index + 1}`, first));
-  const kept = await keptState(context, service, tasksOf(replicas), { ...options, autoscaling });
+  const preserved = await preservedState(context, service, tasksOf(replicas), { ...options, autoscaling });
   // `scale` may have added replicas.
-  const desired = tasksOf(Math.max(replicas, kept?.scale?.replicas ?? 0));
+  const desired = tasksOf(Math.max(replicas, preserved?.scale?.replicas ?? 0));
   if (isOutranked(service, desired, generation))
     throw new Failure(
       `${name}: another deploy has changed it meanwhile, and its version stays; to replace that, deploy again`,
@@ -95,7 +95,7 @@ async function install(
   takeOver(context, name, "service", options.owner);
   dropFormerSharers(context, name, () => mountedVolumes(context, service));
   if (isUpdate(service, desired))
-    await keepOldVersion(context, service, desired, declared, autoscaling !== undefined);
+    await retainOldVersion(context, service, desired, declared, autoscaling !== undefined);
   const needsImageCheck = (await passesImageCheck(context, service, desired[0]?.hash)) || undefined;
   noteUpdate(context, service, generation, desired[0]?.hash, { ...options, needsImageCheck });
   if (!options.staysStopped) await offerVersion(context, service, desired, routes);
@@ -103,15 +103,15 @@ async function install(
   if (options.staysStopped && !service.isStopped)
     context.files.write(stoppedFile(context, name), `${context.clock.now()}\n`);
   // In this order, no spare replica starts in between.
-  if (kept !== undefined) await keepState(context, name, kept, desired);
-  keepCompletions(context, service, desired);
-  if (autoscaling && !kept?.scale) await installPolicy(context, service, autoscaling, desired.length);
+  if (preserved !== undefined) await preserveState(context, name, preserved, desired);
+  preserveCompletions(context, service, desired);
+  if (autoscaling && !preserved?.scale) await installPolicy(context, service, autoscaling, desired.length);
   logStopped(context, await installWanted(context, service, desired, generation));
-  if (!autoscaling && !kept?.scale) writeScale(context, name, undefined);
+  if (!autoscaling && !preserved?.scale) writeScale(context, name, undefined);
   if (options.staysStopped) return leaveUnstarted(context, name, routes);
   context.files.remove(unstartedFile(context, name));
   if (desired.length > replicas) await widenRoutes(context, name, desired.length);
-  if (kept !== undefined && staysDown(kept, routes !== undefined)) {
+  if (preserved !== undefined && staysDown(preserved, routes !== undefined)) {
     context.files.write(leftDownFile(context, name), `${generation}`);
     return context.launcher.reload(name);
   }
@@ -138,7 +138,7 @@ function requireSpec(name: string, { spec }: Partial<Upload>): TaskSpec & { read
 }
 
 /** A replica that only follows its volume to another agent stays completed. */
-function keepCompletions(context: Context, { wanted }: Service, desired: readonly DesiredTask[]): void {
+function preserveCompletions(context: Context, { wanted }: Service, desired: readonly DesiredTask[]): void {
   const definitions = new Map(desired.map((one) => [one.replica, one]));
   for (const { id, replica } of wanted) {
     const [completion, next] = [readCompletion(context, id), definitions.get(replica)];
@@ -148,7 +148,7 @@ function keepCompletions(context: Context, { wanted }: Service, desired: readonl
 }
 
 /** Retains the version that an update replaces, for a rollback and for the history of images. */
-async function keepOldVersion(
+async function retainOldVersion(
   context: Context,
   service: Service,
   desired: readonly DesiredTask[],
@@ -157,7 +157,7 @@ async function keepOldVersion(
 ): Promise<void> {
   const { name } = service;
   const hashes = new Set(desired.map(({ hash }) => hash));
-  keepPrevious(
+  retainPrevious(
     context,
     scalesByLoad ? service : inUse(service),
     await context.launcher.view(0, name),

@@ -7,7 +7,7 @@ import type { Host } from "../../../runtime/system/ports";
 import { readHandOver } from "../../hand-over/files";
 import { readService } from "../../model/declared";
 import { awaitedRoutes, awaitingRoutes, rivalsFor, takeRoutes } from "../../routes/versions";
-import { changing, type Context } from "../command";
+import { withTaskLock, type Context } from "../command";
 import { isOwn, leftBy, readClaims } from "../owners";
 import { outgoingFile, outgoingFolder, wantedFile } from "./service-files";
 import { removeServices } from "./remove-services";
@@ -60,9 +60,9 @@ export async function endOutgoing(context: Context, owner?: Owner): Promise<void
     return from !== undefined && (owner === undefined || isOwn(owner, from));
   };
   const end = (name: string): Promise<void> =>
-    changing(context, name, async () => (isMeant(name) ? removeServices(context, [name]) : undefined));
+    withTaskLock(context, name, async () => (isMeant(name) ? removeServices(context, [name]) : undefined));
   for (const heir of heirsOf(context, outgoingServices(context).filter(isMeant)))
-    await changing(context, heir, () => takeRoutes(context, heir));
+    await withTaskLock(context, heir, () => takeRoutes(context, heir));
   await Promise.all(outgoingServices(context).map(end));
 }
 

@@ -10,7 +10,7 @@ import type { Host } from "../../../runtime/system/ports";
 import { isDamaged } from "../../model/damage";
 import { hasCompleted, inUse, readDefinition, type Service } from "../../model/declared";
 import { firstOvertaken, isLaterThan } from "../../model/missed-update";
-import { areAllDone, stagesOf } from "../../services/turn";
+import { areAllDone, stagesOf } from "../../services/rolling-update";
 import { readUpdate } from "../../updates/records";
 import { definitionFile, previousFile, unstartedFile } from "./service-files";
 
@@ -20,7 +20,7 @@ import { definitionFile, previousFile, unstartedFile } from "./service-files";
  *
  * @param hashes those of the next version's replicas
  */
-export function keepPrevious(
+export function retainPrevious(
   host: Host,
   service: Service,
   view: View,

@@ -10,7 +10,7 @@ import { pruneArchives } from "../../model/task-files";
 import { installRoutes } from "../../routes/service-routes";
 import { followRoutes } from "../../traffic/rules-file";
 import { awaitedFile, updateFile } from "../../updates/records";
-import { changing, type Command, type Context, Failure, requireName } from "../command";
+import { withTaskLock, type Command, type Context, Failure, requireName } from "../command";
 import { awaitAllGone, stillRuns } from "../ending";
 import { removeJob } from "../jobs/remove-job";
 import { type Kind, removalOf, writeClaims } from "../owners";
@@ -40,7 +40,7 @@ export const removeTasksCommand: Command = {
     const services = names.filter((name) => !jobs.includes(name));
     const results = await Promise.allSettled([
       ...jobs.map((job) => removeJob(context, job)),
-      changingAll(context, services, () => removeServices(context, services)),
+      withTaskLocks(context, services, () => removeServices(context, services)),
     ]);
     const errors = results.flatMap((result) =>
       result.status === "rejected" ? [result.reason as Error] : [],
@@ -58,8 +58,12 @@ export function kindOf(host: Host, name: string): Kind {
   return hasJob(host, name) ? "job" : "service";
 }
 
-function changingAll(context: Context, names: readonly string[], change: () => Promise<void>): Promise<void> {
-  return names.reduceRight((inner, name) => () => changing(context, name, inner), change)();
+function withTaskLocks(
+  context: Context,
+  names: readonly string[],
+  change: () => Promise<void>,
+): Promise<void> {
+  return names.reduceRight((inner, name) => () => withTaskLock(context, name, inner), change)();
 }
 
 /** The caller holds their locks. */

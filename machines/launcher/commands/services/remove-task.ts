@@ -4,7 +4,7 @@ import type { Handler } from "../../api/handler";
 import { REPAIR } from "../../model/damage";
 import { recordRemoval } from "../../releases/record";
 import { takeRoutes } from "../../routes/versions";
-import { changing, type Context, Failure, requireName } from "../command";
+import { withTaskLock, type Context, Failure, requireName } from "../command";
 import { removeLockedJob } from "../jobs/remove-job";
 import { hasDamagedClaims, isOwn, otherOwner, type Owner, readClaims, writeClaims } from "../owners";
 import { dropStagedSecrets } from "../upload";
@@ -20,7 +20,7 @@ export const removeTask: Handler<"remove-task"> = {
     const fate = await removeOwnedTask(context, name, owner, plans);
     if (fate.keptFor === undefined) await recordRemoval(context, name, by);
     if (fate.keptFor === undefined && !fate.isOutgoing)
-      for (const heir of heirs) await changing(context, heir, () => takeRoutes(context, heir));
+      for (const heir of heirs) await withTaskLock(context, heir, () => takeRoutes(context, heir));
     return fate;
   },
 };
@@ -32,7 +32,7 @@ export function removeOwnedTask(
   { successor, declared = [] }: Pick<ParamsOf<"remove-task">, "successor" | "declared"> = {},
 ): Promise<RemovalResult> {
   dropStagedSecrets(context, { name, owner });
-  return changing(context, name, async () => {
+  return withTaskLock(context, name, async () => {
     if (hasDamagedClaims(context, name))
       throw new Failure(
         `the file that names the stack of ${name} is damaged on this master. If another stack has it now, ${REPAIR} there; ` +

@@ -11,7 +11,7 @@ export async function switchTo(
   service: Service,
   definitions: readonly (TaskInfo | undefined)[],
   generation: number,
-  { keepsPrevious = false } = {},
+  { retainsPrevious = false } = {},
 ): Promise<void> {
   const { name } = service;
   const taskOf = taskChooser(service, generation);
@@ -23,7 +23,7 @@ export async function switchTo(
   });
   if (!desiredTasks.some(({ replica }) => replica === `${name}-1`))
     throw new Failure(`${name}: no version was given`);
-  if (!keepsPrevious) context.files.remove(previousFile(context, name));
+  if (!retainsPrevious) context.files.remove(previousFile(context, name));
   // It does not log the tasks that it stops: most have never run, and each master would list them all.
   await installWanted(context, service, desiredTasks, generation);
   const tasks = desiredTasks.map(({ task }) => task);

@@ -6,7 +6,7 @@ import { leftDownFile } from "../../hand-over/files";
 import { readCompletion, revokeCompletion } from "../../model/completion";
 import {
   type Installed,
-  keepsSurplus,
+  retainsSurplus,
   leads,
   readDefinition,
   readService,
@@ -14,7 +14,7 @@ import {
 } from "../../model/declared";
 import { offerRoutes } from "../../routes/versions";
 import { pruneArchives } from "../../model/task-files";
-import { heldDefinitions } from "../../updates/records";
+import { retainedDefinitions } from "../../updates/records";
 import type { Context } from "../command";
 import { readPrevious } from "./previous";
 import { definitionFile, stoppedFile, unstartedFile, wantedFile, wantedReplicas } from "./service-files";
@@ -89,7 +89,7 @@ export async function installWanted(
 
   const others = before.installed.filter(({ id, replica }) => wanted.get(replica) !== id);
   const view = await context.launcher.view(others.length > 0 ? 0 : context.periods.VIEW_SEC, before.name);
-  const stays = keptForNow(context, before, view);
+  const stays = retainedForNow(context, before, view);
   const isBroken = ({ id }: Installed): boolean => before.damaged.includes(definitionFile(context, id));
   const stopped = others
     .filter((one) => !wanted.has(one.replica) || isBroken(one) || !stays(one))
@@ -107,19 +107,19 @@ export async function installWanted(
   if (stopped.length > 0 || view.tasks.some(isSurplus)) {
     const service = readService(context, before.name);
     // The launcher ends these once the update has succeeded.
-    const lingers = (task: Task): boolean => isSurplus(task) && task.isHealthy && keepsSurplus(service);
+    const lingers = (task: Task): boolean => isSurplus(task) && task.isHealthy && retainsSurplus(service);
     await stopTasks(context, service, stopped, (task, isRun) => !lingers(task) && ends(task, isRun));
   }
   pruneArchives(context, before.name, () => [
     ...readService(context, before.name).installed.map(({ id }) => readDefinition(context, id)),
     ...readPrevious(context, before.name),
-    ...heldDefinitions(context, before.name),
+    ...retainedDefinitions(context, before.name),
   ]);
   return stopped;
 }
 
 /** An earlier task stays until the update reaches its replica, if it serves or if this host may have to restart it meanwhile. */
-function keptForNow(context: Context, service: Service, view: View): (task: Installed) => boolean {
+function retainedForNow(context: Context, service: Service, view: View): (task: Installed) => boolean {
   if (service.isStopped) return () => false;
   if (!isSettled(view, context.clock.now(), context.periods)) return () => true;
   const healthy = view.tasks.filter(servingIn(view));

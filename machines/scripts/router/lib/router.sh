@@ -5,7 +5,7 @@
 # Each Mesos master serves $ROUTER_SHARED/public as /assets/cdktf-mesos, and asks for no password there:
 #
 #   certificates  encrypted; see machines/runtime/router/certificates.ts
-#   traffic-rules encrypted, in base64; see machines/launcher/traffic/keeper.ts
+#   traffic-rules encrypted, in base64; see machines/launcher/traffic/controller.ts
 #   leaving       FRAMEWORK SINCE, for each task that this master is about to end, or an empty line
 #
 # No file there may ever be empty: Mesos leaks a file descriptor each time it serves one.

@@ -83,11 +83,11 @@ export const AUTO_SCALING_GROUP: Rules = {
     const there = world.cloud.objects("aws_instance").filter((one) => groupOf(one) === name);
     const older = there.filter((one) => !isCurrent(one));
     const isRefreshed = blocks(group?.instance_refresh).length > 0;
-    const kept = [...there.filter(isCurrent), ...(isRefreshed ? [] : older)].slice(0, wanted);
-    for (let index = kept.length; template !== undefined && index < wanted; index++) {
+    const retained = [...there.filter(isCurrent), ...(isRefreshed ? [] : older)].slice(0, wanted);
+    for (let index = retained.length; template !== undefined && index < wanted; index++) {
       await launch(group as CloudObject, template, index, world, hooks);
     }
-    for (const machine of there.filter((one) => !kept.includes(one))) {
+    for (const machine of there.filter((one) => !retained.includes(one))) {
       await hooks.deleted?.("aws_instance", machine);
       world.cloud.remove("aws_instance", machine.id);
     }

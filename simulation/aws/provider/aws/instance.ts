@@ -120,8 +120,8 @@ function newInterface(object: Fields, world: World): Computed {
 }
 
 function wantsPublicAddress(object: Fields, subnet: string, { cloud }: World): boolean {
-  const asked = object.associate_public_ip_address;
-  if (typeof asked === "boolean") return asked;
+  const requested = object.associate_public_ip_address;
+  if (typeof requested === "boolean") return requested;
   return cloud.get("aws_subnet", subnet)?.map_public_ip_on_launch === true;
 }
 

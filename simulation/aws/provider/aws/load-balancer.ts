@@ -69,7 +69,7 @@ export const TARGET_GROUP: Rules = {
     return [];
   },
   create: (object, world) => {
-    const name = nameOf("tf-", object);
+    const name = resourceName("tf-", object);
     return { ...balancingIdentity(`targetgroup/${name}/${someHex()}`, world), name };
   },
   remove: ({ id }, { cloud }) => {
@@ -113,7 +113,7 @@ export const TARGET: Rules = {
 function createBalancer(object: Fields, world: World): Computed {
   const { cloud, region } = world;
   refuseDualStack(object, world);
-  const name = nameOf("tf-lb-", object);
+  const name = resourceName("tf-lb-", object);
   const subnets = texts(object.subnets);
   const vpc = vpcOf(subnets[0], world);
   refuseForeignGroups(texts(object.security_groups), vpc, world);
@@ -196,7 +196,7 @@ function balancingIdentity(resource: string, world: World): { id: string; arn: s
 }
 
 /** The name that the user has set, or one of at most 32 characters that the provider generates. */
-function nameOf(prefix: string, object: Fields): string {
+function resourceName(prefix: string, object: Fields): string {
   return text(object.name) ?? newName(text(object.name_prefix) ?? prefix).slice(0, 32);
 }
 

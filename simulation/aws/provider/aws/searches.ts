@@ -99,7 +99,7 @@ export function regionOf(config: Fields, settings: Settings): string {
  *
  * It supports filters for tags and those in `properties`, and refuses all others.
  */
-function finder(type: string, properties: Properties): (...asked: Parameters<DataSource>) => CloudObject[] {
+function finder(type: string, properties: Properties): (...query: Parameters<DataSource>) => CloudObject[] {
   return (config, settings, cloud) => {
     const region = regionOf(config, settings);
     const states = texts(config.instance_state_names ?? null);

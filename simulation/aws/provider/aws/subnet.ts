@@ -40,12 +40,12 @@ export const SUBNET: Rules = {
 
 function zoneOf(object: Fields, { region }: World): string {
   const zones = zoneNames(region);
-  const asked =
+  const requested =
     text(object.availability_zone) ?? zones.find((name) => zoneId(name) === object.availability_zone_id);
-  if (asked === undefined || zones.includes(asked)) return asked ?? zones[0] ?? region;
+  if (requested === undefined || zones.includes(requested)) return requested ?? zones[0] ?? region;
   throw new CloudError(
     "InvalidParameterValue",
-    `Value (${asked}) for parameter availabilityZone is invalid. Subnets can currently only be created in the following availability zones: ${zones.join(", ")}.`,
+    `Value (${requested}) for parameter availabilityZone is invalid. Subnets can currently only be created in the following availability zones: ${zones.join(", ")}.`,
   );
 }
 

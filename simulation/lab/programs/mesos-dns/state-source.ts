@@ -19,7 +19,7 @@ export async function loadState(config: DnsConfig, masters: readonly string[]): 
   for (const master of masters) {
     const signal = AbortSignal.timeout(config.stateTimeoutSeconds * 1000);
     try {
-      return await ask(`${scheme}://${master}/state`, {
+      return await fetchState(`${scheme}://${master}/state`, {
         headers: headersOf(config),
         signal,
         ...tlsOf(config),
@@ -50,14 +50,14 @@ function tlsOf({ mesosHTTPSOn, caCertFile, certFile, keyFile }: DnsConfig): http
  * Requests the state, and follows the redirect of a master that does not lead. Like the real one, it then sends no credentials to
  * the other host.
  */
-async function ask(url: string, options: https.RequestOptions, redirects = 1): Promise<MesosState> {
+async function fetchState(url: string, options: https.RequestOptions, redirects = 1): Promise<MesosState> {
   const response = await new Promise<http.IncomingMessage>((resolve, reject) => {
     (url.startsWith("https:") ? https : http).get(url, options, resolve).on("error", reject);
   });
   const { statusCode, statusMessage, headers } = response;
   const body = await textOf(response);
   if (statusCode === 307 && headers.location !== undefined && redirects > 0) {
-    return ask(new URL(headers.location, url).href, { ...options, headers: {} }, redirects - 1);
+    return fetchState(new URL(headers.location, url).href, { ...options, headers: {} }, redirects - 1);
   }
   if (statusCode !== 200) throw new Error(`${statusCode} ${statusMessage}`);
   return JSON.parse(body) as MesosState;

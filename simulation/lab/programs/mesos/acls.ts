@@ -68,14 +68,16 @@ export function readAcls(text: string): Acls {
 export function allowed(acls: Acls | undefined, principal: string | undefined): May {
   return (action, object) => {
     if (acls === undefined) return true;
-    const asked = ({ principals, [ACTIONS[action]]: objects }: Rule) =>
+    const isRequested = ({ principals, [ACTIONS[action]]: objects }: Rule) =>
       [
         [principal, principals as Entity],
         [object, objects as Entity],
       ] as const;
-    const rule = acls[action]?.find((other) => asked(other).every(([one, entity]) => isAbout(one, entity)));
+    const rule = acls[action]?.find((other) =>
+      isRequested(other).every(([one, entity]) => isAbout(one, entity)),
+    );
     if (rule === undefined) return acls.permissive ?? true;
-    return asked(rule).every(([one, entity]) => entity.type !== "NONE" && isAbout(one, entity));
+    return isRequested(rule).every(([one, entity]) => entity.type !== "NONE" && isAbout(one, entity));
   };
 }
 

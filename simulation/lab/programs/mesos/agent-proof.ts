@@ -10,18 +10,18 @@ export interface AgentProof {
 
 /** Computes an agent's proof from its credential. */
 export function proveAgent({ principal, secret }: Credential, challenge: string): AgentProof {
-  return { principal, challenge, answer: answerOf(secret, challenge) };
+  return { principal, challenge, answer: challengeResponse(secret, challenge) };
 }
 
 /** Whether a proof was made with one of the credentials. */
 export function isProven(proof: AgentProof | undefined, credentials: readonly Credential[]): boolean {
   const credential = credentials.find(({ principal }) => principal === proof?.principal);
   if (proof === undefined || credential === undefined) return false;
-  const expected = Buffer.from(answerOf(credential.secret, proof.challenge));
+  const expected = Buffer.from(challengeResponse(credential.secret, proof.challenge));
   const given = Buffer.from(proof.answer);
   return given.length === expected.length && timingSafeEqual(given, expected);
 }
 
-function answerOf(secret: string, challenge: string): string {
+function challengeResponse(secret: string, challenge: string): string {
   return createHmac("md5", secret).update(challenge).digest("hex");
 }

@@ -14,7 +14,7 @@ export class LogFile {
   }
 
   /** Whether a request is for its download. */
-  public isAsked({ pathname, searchParams }: URL): boolean {
+  public isRequested({ pathname, searchParams }: URL): boolean {
     return pathname === "/files/download" && searchParams.get("path") === `/${this.role}/log`;
   }
 

@@ -27,7 +27,7 @@ export async function addWeaveImages(archive: string, directory: string): Promis
       const config = read(image.Config);
       const { architecture } = JSON.parse(config.toString()) as { architecture: string };
       if (architecture !== "amd64")
-        throw refusal(
+        throw archiveRefusal(
           `for amd64, got ${reference} for ${architecture}`,
           "pull them with '--platform linux/amd64'",
         );
@@ -51,12 +51,12 @@ export function weaveReferences(tags: readonly string[]): string[] {
   const wanted = WEAVE_IMAGES.map((name) => router.replace("/weave:", `/${name}:`));
   const missing = wanted.filter((tag) => !tags.includes(tag));
   if (missing.length === 0) return wanted;
-  throw refusal(
+  throw archiveRefusal(
     `with all images of Weave, got none named ${missing.join(", ")}`,
     `run docker save --output weave.tar ${wanted.join(" ")}`,
   );
 }
 
-function refusal(rule: string, fix: string): Error {
+function archiveRefusal(rule: string, fix: string): Error {
   return new Error(`lab: 'weave.tar' in '--programs' must be an archive ${rule}; ${fix}`);
 }

@@ -16,7 +16,7 @@ export interface Peer {
 }
 
 /** Answer of a program: its status line and its whole body. */
-export interface Answer {
+export interface WireResponse {
   readonly status: number;
   /** `401 Unauthorized`. */
   readonly line: string;
@@ -33,21 +33,21 @@ export interface LineStreamHandler<M> {
   opened?(headers: http.IncomingHttpHeaders): void;
   message(message: M): void;
   /** Called when the other side refuses the request. */
-  refused(answer: Answer): void;
+  refused(reply: WireResponse): void;
   /** Called when the connection has ended; `orderly` is false if it broke. */
   closed(orderly: boolean): void;
 }
 
 /** How long to wait for an answer, in milliseconds. */
-const ANSWER_MS = 10_000;
+const RESPONSE_MS = 10_000;
 
 /** Posts JSON and waits for the whole answer. */
-export function post(peer: Peer, path: string, body: unknown, headers = {}): Promise<Answer> {
+export function post(peer: Peer, path: string, body: unknown, headers = {}): Promise<WireResponse> {
   return new Promise((resolve, reject) => {
     const request = open(peer, path, headers);
-    request.setTimeout(ANSWER_MS, () => request.destroy(new Error("no answer within 10 s")));
+    request.setTimeout(RESPONSE_MS, () => request.destroy(new Error("no answer within 10 s")));
     request.on("error", reject);
-    request.on("response", (response) => answerOf(response).then(resolve, reject));
+    request.on("response", (response) => readResponse(response).then(resolve, reject));
     request.end(JSON.stringify(body));
   });
 }
@@ -69,7 +69,7 @@ export function postForLines<M>(
   request.on("response", (response) => {
     if (response.statusCode !== 200) {
       isOver = true;
-      return void answerOf(response).then((answer) => handler.refused(answer));
+      return void readResponse(response).then((reply) => handler.refused(reply));
     }
     handler.opened?.(response.headers);
     const lines = readline.createInterface({ input: response });
@@ -114,7 +114,7 @@ function open(
   });
 }
 
-async function answerOf(response: http.IncomingMessage): Promise<Answer> {
+async function readResponse(response: http.IncomingMessage): Promise<WireResponse> {
   const { statusCode: status = 0, statusMessage } = response;
   return { status, line: `${status} ${statusMessage}`, body: await textOf(response) };
 }

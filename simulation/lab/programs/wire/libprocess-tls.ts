@@ -74,7 +74,7 @@ export function createServer(listener: http.RequestListener): http.Server {
 }
 
 /** One connection to another Mesos program, which stays open between requests. */
-export function keptConnection({ socketPath }: Pick<http.RequestOptions, "socketPath">): http.Agent {
+export function persistentConnection({ socketPath }: Pick<http.RequestOptions, "socketPath">): http.Agent {
   const { Agent } = socketPath === undefined && ownTls() !== undefined ? https : http;
   return new Agent({ keepAlive: true, maxSockets: 1 });
 }

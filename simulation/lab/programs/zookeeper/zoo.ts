@@ -38,7 +38,7 @@ export class Zoo extends EventEmitter<ZooEvents> {
   private readonly acl: zookeeper.ACL[];
   private readonly pulse: NodeJS.Timeout;
   private timer?: NodeJS.Timeout;
-  private answered = true;
+  private hasResponded = true;
   private closed = false;
 
   constructor(
@@ -131,10 +131,10 @@ export class Zoo extends EventEmitter<ZooEvents> {
   }
 
   /** If the connection breaks but the session goes on, this asks again, as Mesos does. */
-  private async repeating<Answer>(ask: () => Promise<Answer>): Promise<Answer> {
+  private async repeating<Result>(request: () => Promise<Result>): Promise<Result> {
     for (;;) {
       try {
-        return await ask();
+        return await request();
       } catch (error) {
         if (this.closed || codeOf(error as Error) !== zookeeper.Exception.CONNECTION_LOSS) throw error;
       }
@@ -144,12 +144,12 @@ export class Zoo extends EventEmitter<ZooEvents> {
 
   /** Closes the connection to a server that no longer answers, because the client would wait for it forever. */
   private checkPulse(): void {
-    if (!this.answered) {
+    if (!this.hasResponded) {
       const { connectionManager } = this.client as unknown as { connectionManager: { socket?: Socket } };
       connectionManager.socket?.destroy();
     }
-    this.answered = false;
-    this.client.exists("/", () => (this.answered = true));
+    this.hasResponded = false;
+    this.client.exists("/", () => (this.hasResponded = true));
   }
 
   private create(path: string, data: Buffer, mode: number): Promise<string> {

@@ -3,18 +3,18 @@ import * as http from "node:http";
 import * as net from "node:net";
 import * as path from "node:path";
 import { orIfGone } from "../../../aws/account/process-family";
-import { answerAsAgent } from "../../../mesos/http/agent-api";
+import { respondAsAgent } from "../../../mesos/http/agent-api";
 import {
-  Answer,
+  ApiResponse,
   ApiRequest,
-  jsonAnswer,
+  jsonResponse,
   NOT_FOUND,
   readRequest,
-  sendAnswer,
-} from "../../../mesos/http/answer";
-import { assetAnswer, isAsset, WEBUI_DIR } from "../../../mesos/http/assets";
+  sendResponse,
+} from "../../../mesos/http/response";
+import { assetResponse, isAsset, WEBUI_DIR } from "../../../mesos/http/assets";
 import { agentFrameworksJson } from "../../../mesos/http/executor-json";
-import { answerAsMaster } from "../../../mesos/http/master-api";
+import { respondAsMaster } from "../../../mesos/http/master-api";
 import { isLive, tasksOn } from "../../../mesos/cluster-state";
 import { AGENT_PORT, MASTER_PORT } from "../../../mesos/http/mesos-release";
 import { serveSubscription } from "../../../mesos/http/scheduler-api";
@@ -87,42 +87,48 @@ export class ApiServer {
 
   private async serve(request: http.IncomingMessage, response: http.ServerResponse): Promise<void> {
     const { socket, url = "/", headers } = request;
-    const asked = await readRequest(request);
+    const apiRequest = await readRequest(request);
     const address = this.owner(socket);
     if (socket.localPort === MASTER_PORT && isAsset(url))
-      return sendAnswer(response, this.asset(url, address));
-    if (!isAllowed(this.machine.root, url, headers.authorization)) return sendAnswer(response, UNAUTHORIZED);
-    if (socket.localPort !== MASTER_PORT) return sendAnswer(response, this.asAgent(asked, address));
+      return sendResponse(response, this.asset(url, address));
+    if (!isAllowed(this.machine.root, url, headers.authorization))
+      return sendResponse(response, UNAUTHORIZED);
+    if (socket.localPort !== MASTER_PORT) return sendResponse(response, this.asAgent(apiRequest, address));
     await this.silenceOver(socket);
-    if (url === "/flags") return sendAnswer(response, jsonAnswer({ flags: { webui_dir: WEBUI_DIR } }));
-    const answer = this.asMaster(asked, address);
-    if (answer.subscription === undefined) return sendAnswer(response, answer);
+    if (url === "/flags") return sendResponse(response, jsonResponse({ flags: { webui_dir: WEBUI_DIR } }));
+    const apiResponse = this.asMaster(apiRequest, address);
+    if (apiResponse.subscription === undefined) return sendResponse(response, apiResponse);
     // a caller that gave up during a silence would stay connected forever
-    if (!socket.destroyed) serveSubscription(this.cluster, answer.subscription, response);
+    if (!socket.destroyed) serveSubscription(this.cluster, apiResponse.subscription, response);
   }
 
-  private asset(url: string, address: string): Answer {
+  private asset(url: string, address: string): ApiResponse {
     const root = this.cluster.nodes.get(address)?.machine.root;
     // a machine's /usr/local is the folder "local" in its root
     return root === undefined
       ? NOT_FOUND
-      : assetAnswer(url, (file) => hostPath(root, file.replace(/^\/usr/, "")));
+      : assetResponse(url, (file) => hostPath(root, file.replace(/^\/usr/, "")));
   }
 
-  private asMaster(request: ApiRequest, address: string): Answer {
+  private asMaster(request: ApiRequest, address: string): ApiResponse {
     const { state, rules } = this.cluster;
-    const answer = answerAsMaster(request, { state, name: rules.name, address, now: Date.now() / 1000 });
-    if (answer.event) this.cluster.happen(answer.event);
-    return answer;
+    const apiResponse = respondAsMaster(request, {
+      state,
+      name: rules.name,
+      address,
+      now: Date.now() / 1000,
+    });
+    if (apiResponse.event) this.cluster.happen(apiResponse.event);
+    return apiResponse;
   }
 
-  private asAgent(request: ApiRequest, address: string): Answer {
+  private asAgent(request: ApiRequest, address: string): ApiResponse {
     const agent = this.cluster.state.agents.find((other) => other.address === address);
     const machine = this.cluster.agentAt(address);
     if (agent === undefined || machine === undefined) return NOT_FOUND;
-    if (request.url === "/monitor/statistics") return jsonAnswer(this.cluster.statisticsOn(machine));
+    if (request.url === "/monitor/statistics") return jsonResponse(this.cluster.statisticsOn(machine));
     if (request.url === REPORT_PATH)
-      return orIfGone<Answer>(
+      return orIfGone<ApiResponse>(
         () => ({ status: 200, body: fs.readFileSync(`${machine.root}${PROTECTION}/refused`) }),
         NOT_FOUND,
       );
@@ -133,7 +139,7 @@ export class ApiServer {
     ];
     const tasks = this.cluster.memoryOf(machine);
     const view = { ...agent, frameworks, tasks, running: running.map(({ resources }) => resources) };
-    return answerAsAgent(request, view, (inside) =>
+    return respondAsAgent(request, view, (inside) =>
       hostPath(machine.root, path.posix.join(WORK_DIRECTORY, inside)),
     );
   }

@@ -1,12 +1,12 @@
 import * as fs from "node:fs";
-import { type Answer, textAnswer } from "../../../mesos/http/answer";
+import { type ApiResponse, textResponse } from "../../../mesos/http/response";
 import { hostPath } from "../../machine-path";
 
 /** File in which a machine that has joined keeps the name and password for Mesos' API, in curl's format. */
 const LOGIN = "/etc/cdktf-mesos/secrets/curl";
 
 /** Answer to a request without the right name and password. */
-export const UNAUTHORIZED: Answer = textAnswer(401, "", {
+export const UNAUTHORIZED: ApiResponse = textResponse(401, "", {
   "WWW-Authenticate": 'Basic realm="mesos-master-readonly"',
 });
 

@@ -13,14 +13,14 @@ import { registeredAgents } from "../../../../../simulation/lab/programs/mesos/m
 import { masterServer } from "../../../../../simulation/lab/programs/mesos/master/master-server";
 import { AGENT_PATHS, ToAgent } from "../../../../../simulation/lab/programs/mesos/messages";
 import {
-  type Answer,
+  type WireResponse,
   LineStream,
   post,
   postForLines,
 } from "../../../../../simulation/lab/programs/wire/json-lines";
 import { masterInfo } from "../../../../../simulation/lab/programs/zookeeper/master-info";
 import type { Message } from "../../../../../simulation/mesos/cluster-event";
-import { STREAM_HEADER } from "../../../../../simulation/mesos/http/answer";
+import { STREAM_HEADER } from "../../../../../simulation/mesos/http/response";
 import { basicAuthorization } from "../../../../../simulation/mesos/http/basic-auth";
 import { SCHEDULER_PATH } from "../../../../../simulation/mesos/http/scheduler-api";
 import { parseResources } from "../../../../../simulation/mesos/resources";
@@ -95,7 +95,7 @@ class Cluster {
   }
 
   /** What a principal gets for a call of the operator API. */
-  public call(principal: string, call: object): Promise<Answer> {
+  public call(principal: string, call: object): Promise<WireResponse> {
     return post(this.peer(principal), "/api/v1", call, { "Content-Type": "application/json" });
   }
 
@@ -122,8 +122,8 @@ class Cluster {
   }
 
   /** An agent registers, and hears of tasks; gives what it was told, or why it was refused. */
-  public async agent(principal: string): Promise<(ToAgent | Answer)[]> {
-    const told: (ToAgent | Answer)[] = [];
+  public async agent(principal: string): Promise<(ToAgent | WireResponse)[]> {
+    const told: (ToAgent | WireResponse)[] = [];
     const credential = CREDENTIALS.find((other) => other.principal === principal) as (typeof CREDENTIALS)[0];
     const registration = {
       address: HOST,
@@ -140,8 +140,8 @@ class Cluster {
   }
 
   /** A framework subscribes, and takes the first offer for a task of a user; gives what it was told. */
-  public async framework(principal: string, user?: string): Promise<(Message | Answer)[]> {
-    const told: (Message | Answer)[] = [];
+  public async framework(principal: string, user?: string): Promise<(Message | WireResponse)[]> {
+    const told: (Message | WireResponse)[] = [];
     const info = { user: "root", role: "*", checkpoint: true, partitionAware: false };
     const peer = this.peer(principal);
     this.hear<Message>(peer, SCHEDULER_PATH, { info }, told, (message, stream) => {
@@ -167,7 +167,7 @@ class Cluster {
     peer: { host: string; port: number },
     path: string,
     body: object,
-    told: (M | Answer)[],
+    told: (M | WireResponse)[],
     then: (message: M, stream: string) => void = () => undefined,
   ): void {
     let stream = "";

@@ -1,5 +1,5 @@
 import { isProven, proveAgent } from "../../../../../simulation/lab/programs/mesos/agent-proof";
-import { shownFlags } from "../../../../../simulation/lab/programs/mesos/answer";
+import { shownFlags } from "../../../../../simulation/lab/programs/mesos/response";
 import { authenticate, basicAuthorization } from "../../../../../simulation/mesos/http/basic-auth";
 
 const CREDENTIALS = [

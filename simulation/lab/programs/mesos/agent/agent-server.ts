@@ -1,13 +1,13 @@
 import type * as http from "node:http";
 import * as path from "node:path";
 import { text as textOf } from "node:stream/consumers";
-import { answerAsAgent } from "../../../../mesos/http/agent-api";
-import { readRequest, sendAnswer } from "../../../../mesos/http/answer";
+import { respondAsAgent } from "../../../../mesos/http/agent-api";
+import { readRequest, sendResponse } from "../../../../mesos/http/response";
 import { authenticate, Credential } from "../../../../mesos/http/basic-auth";
 import type { StatusUpdate } from "../../../../mesos/status-update";
 import { sendLine } from "../../wire/json-lines";
 import { allowed, May } from "../acls";
-import { json, shownFlags } from "../answer";
+import { json, shownFlags } from "../response";
 import { EXECUTOR_PATHS, ExecutorHello } from "../executor/settings";
 import { LogFile } from "../log-file";
 import { log } from "../program";
@@ -17,14 +17,14 @@ import type { Agent } from "./agent";
 export function agentListener(agent: Agent, credentials: readonly Credential[]): http.RequestListener {
   const logFile = new LogFile("slave", agent.flags.external_log_file);
   return (request, response) => {
-    answer(agent, credentials, logFile, request, response).catch((error: Error) => {
+    respond(agent, credentials, logFile, request, response).catch((error: Error) => {
       log("W", "process.cpp:2740", `Failed to answer ${request.url}: ${error.message}`);
       response.writeHead(500).end(error.message);
     });
   };
 }
 
-async function answer(
+async function respond(
   agent: Agent,
   credentials: readonly Credential[],
   logFile: LogFile,
@@ -41,23 +41,23 @@ async function answer(
     agent.update(container, update);
     return void response.writeHead(202).end();
   }
-  const asked = url.pathname.replace(/^\/slave\(1\)(?=\/)/, "");
-  if (asked === "/health") return void response.writeHead(200).end();
+  const requested = url.pathname.replace(/^\/slave\(1\)(?=\/)/, "");
+  if (requested === "/health") return void response.writeHead(200).end();
   const principal = authenticate(request, credentials);
   if (agent.flags.authenticate_http_readonly && principal === undefined) {
     return void response.writeHead(401, { "WWW-Authenticate": 'Basic realm="mesos-agent-readonly"' }).end();
   }
   const may = allowed(agent.flags.acls, principal);
-  if (logFile.isAsked(url)) return logFile.send(response, may);
-  if (!mayGet(agent, asked, url.searchParams, may)) return void response.writeHead(403).end();
-  if (["/state", "/api/v1"].includes(asked) && agent.link === undefined) {
+  if (logFile.isRequested(url)) return logFile.send(response, may);
+  if (!mayGet(agent, requested, url.searchParams, may)) return void response.writeHead(403).end();
+  if (["/state", "/api/v1"].includes(requested) && agent.link === undefined) {
     return void response.writeHead(503).end("Agent has not finished recovery");
   }
-  if (asked === "/flags") return json(response, { flags: shownFlags(agent.flags) });
-  if (asked === "/monitor/statistics") return json(response, agent.statistics);
+  if (requested === "/flags") return json(response, { flags: shownFlags(agent.flags) });
+  if (requested === "/monitor/statistics") return json(response, agent.statistics);
   const seen = { ...agent.view, ...agent.frameworks(may) };
   const locate = (inside: string) => path.join(agent.sandboxes, inside);
-  sendAnswer(response, answerAsAgent(await readRequest(request), seen, locate));
+  sendResponse(response, respondAsAgent(await readRequest(request), seen, locate));
 }
 
 /**

@@ -18,7 +18,7 @@ import { userOf } from "../visible-state";
 import { AgentFlags, isolatorsOf } from "./agent-flags";
 import { parseAttributes } from "./attributes";
 import { Cgroup } from "./cgroup";
-import { AgentIdentity, Checkpoint, KeptTask } from "./checkpoint";
+import { AgentIdentity, Checkpoint, StoredTask } from "./checkpoint";
 import { callExecutor, destroyContainer, startContainer } from "./container";
 import { ImageStore } from "./image-store";
 import type { MasterLink } from "./master-link";
@@ -31,7 +31,7 @@ const WATCH_MS = 1000;
 /** Interval at which it checks whether its last tasks have ended, in milliseconds. */
 const LEAVING_MS = 200;
 
-interface Running extends KeptTask {
+interface Running extends StoredTask {
   readonly launchedAt: number;
   send?: (message: ToExecutor) => void;
   /** Whether its executor has to kill it, also if that connects only later, as after a restart of the agent. */
@@ -57,9 +57,9 @@ export class Agent {
   private readonly tasks = new Map<string, Running>();
   private readonly ending = new Set<string>();
   /** Tasks that have ended. Their executors count as running until the end is acknowledged, or the framework is gone. */
-  private ended: readonly KeptTask[] = [];
+  private ended: readonly StoredTask[] = [];
   /** Its last tasks whose frameworks are gone. */
-  private completed: readonly KeptTask[] = [];
+  private completed: readonly StoredTask[] = [];
   private readonly identity: AgentIdentity;
 
   constructor(
@@ -83,12 +83,12 @@ export class Agent {
 
   /** Takes over the tasks that ran when it last stopped. After a reboot there are none. */
   public async recover(): Promise<void> {
-    const kept = this.checkpoint.tasks();
-    const alive = this.checkpoint.hasRebooted ? [] : kept.filter(({ pid }) => isRunning(pid));
+    const stored = this.checkpoint.tasks();
+    const alive = this.checkpoint.hasRebooted ? [] : stored.filter(({ pid }) => isRunning(pid));
     await this.networks.clean(alive.map(({ container }) => container));
     for (const task of alive) this.tasks.set(task.container, { ...task, launchedAt: now(), isOver: false });
     for (const { container } of alive) callExecutor(this.checkpoint.containerDirectory(container));
-    const gone = kept.filter((task) => !alive.includes(task));
+    const gone = stored.filter((task) => !alive.includes(task));
     for (const { container } of gone) await this.destroy(container);
     log("I", "slave.cpp:7500", `Recovered ${alive.length} executors`);
   }
@@ -165,13 +165,13 @@ export class Agent {
 
   /** Its frameworks and their executors, limited to those that a principal may see. An executor is listed until its last process has ended. */
   public frameworks(may: May): Pick<AgentView, "frameworks" | "completedFrameworks" | "tasks"> {
-    const destroyed = (tasks: readonly KeptTask[]) =>
+    const destroyed = (tasks: readonly StoredTask[]) =>
       tasks.filter(({ container }) => !this.tasks.has(container));
     const [current, completed] = [
       [...this.tasks.values(), ...destroyed(this.ended)],
       destroyed(this.completed),
     ];
-    const visible = (tasks: readonly KeptTask[]) =>
+    const visible = (tasks: readonly StoredTask[]) =>
       tasks
         .filter(({ task, info }) => may("view_tasks", userOf(task, info)))
         .map((task) => this.placed(task));
@@ -182,7 +182,7 @@ export class Agent {
     };
   }
 
-  private frameworksOf(tasks: readonly KeptTask[], key: string, may: May): readonly JsonObject[] {
+  private frameworksOf(tasks: readonly StoredTask[], key: string, may: May): readonly JsonObject[] {
     const all = tasks.filter(({ info }) => may("view_frameworks", info.user));
     return [...new Set(all.map(({ framework }) => framework))].map((id) => {
       const own = all.filter(({ framework }) => framework === id);
@@ -191,7 +191,7 @@ export class Agent {
     });
   }
 
-  private placed({ framework, task, container, state, statuses }: KeptTask): Task {
+  private placed({ framework, task, container, state, statuses }: StoredTask): Task {
     const place = { agent: this.id ?? "", machine: this.address.hostname, resources: resourcesOf(task) };
     return { info: task, framework, container, state, statuses, ...place };
   }
@@ -224,7 +224,7 @@ export class Agent {
 
   private registered(id: string): void {
     this.id = id;
-    this.checkpoint.keepAgent(id, this.identity);
+    this.checkpoint.storeAgent(id, this.identity);
   }
 
   private async launch({
@@ -248,7 +248,7 @@ export class Agent {
       const place = { agent: address, socketPath: this.socketPath, sandbox, directory };
       const plan = { flags, networks, store, framework, container, task, ...place };
       const pid = await startContainer({ ...plan, checkpoint: info.checkpoint });
-      if (isWanted()) return this.keep({ ...current(), pid });
+      if (isWanted()) return this.storeTask({ ...current(), pid });
       // the task was given up meanwhile
       signalProcess(pid, "SIGKILL");
       await destroyContainer(flags, networks, container);
@@ -259,16 +259,16 @@ export class Agent {
 
   private updateFramework({ framework, info }: Extract<ToAgent, { kind: "framework" }>): void {
     for (const running of this.running.filter((one) => one.framework === framework)) {
-      if (running.pid > 0) this.keep({ ...running, info });
+      if (running.pid > 0) this.storeTask({ ...running, info });
       else this.tasks.set(running.container, { ...running, info });
     }
     this.ended = this.ended.map((task) => (task.framework === framework ? { ...task, info } : task));
   }
 
-  private keep(running: Running): void {
+  private storeTask(running: Running): void {
     this.tasks.set(running.container, running);
     const { framework, info, task, container, state, statuses, pid } = running;
-    this.checkpoint.keepTask({ framework, info, task, container, state, statuses, pid });
+    this.checkpoint.storeTask({ framework, info, task, container, state, statuses, pid });
   }
 
   private report(running: Running, update: StatusUpdate): void {
@@ -280,7 +280,7 @@ export class Agent {
       statuses: [...running.statuses, status],
       isOver: last,
     };
-    this.keep(after);
+    this.storeTask(after);
     const { framework, task } = running;
     this.link?.update({ framework, task: task.task_id.value, update, madeAt: status.at });
     if (!last) return;
@@ -306,7 +306,7 @@ export class Agent {
   }
 
   private shutdown(framework: string): void {
-    const isOwn = (task: KeptTask) => task.framework === framework;
+    const isOwn = (task: StoredTask) => task.framework === framework;
     const cut = this.running.filter(isOwn);
     this.completed = [...this.completed, ...this.ended.filter(isOwn), ...cut].slice(-REMEMBERED);
     this.ended = this.ended.filter((task) => !isOwn(task));

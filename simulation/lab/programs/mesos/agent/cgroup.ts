@@ -96,8 +96,8 @@ export class Cgroup {
    * as a lab's machine may have few.
    */
   private controllers(): string[] {
-    const offered = words(path.join(this.hierarchy, "cgroup.controllers"));
-    const passedOn = words(path.join(this.root, "cgroup.subtree_control"));
+    const offered = tokens(path.join(this.hierarchy, "cgroup.controllers"));
+    const passedOn = tokens(path.join(this.root, "cgroup.subtree_control"));
     const needed = CONTROLLERS.filter(
       ([controller, isolator]) => this.isolators.includes(isolator) && offered.includes(controller),
     ).map(([controller]) => controller);
@@ -113,6 +113,6 @@ export class Cgroup {
   }
 }
 
-function words(file: string): string[] {
+function tokens(file: string): string[] {
   return fs.readFileSync(file, "utf8").split(/\s+/);
 }

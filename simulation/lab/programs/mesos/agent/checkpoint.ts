@@ -5,7 +5,7 @@ import type { ReportedTask } from "../messages";
 import { Fatal } from "../program";
 
 /** Record of a task that outlives the agent's process. */
-export interface KeptTask extends ReportedTask {
+export interface StoredTask extends ReportedTask {
   /** Process id of the executor. */
   readonly pid: number;
 }
@@ -38,13 +38,13 @@ export class Checkpoint {
   public agentId(now: AgentIdentity, policy = "equal"): string | undefined {
     const latest = path.join(this.meta, "slaves/latest");
     if (!fs.existsSync(latest)) return undefined;
-    const kept = readJson<AgentIdentity & { id: string }>(path.join(latest, "slave.info"));
+    const stored = readJson<AgentIdentity & { id: string }>(path.join(latest, "slave.info"));
     const isAdditive = policy === "additive";
-    const hasGrown = isAdditive && contains(parseResources(now.resources), parseResources(kept.resources));
+    const hasGrown = isAdditive && contains(parseResources(now.resources), parseResources(stored.resources));
     const differs = (["hostname", "port", "resources", "attributes"] as const).filter(
-      (key) => kept[key] !== now[key] && !(key === "resources" && hasGrown),
+      (key) => stored[key] !== now[key] && !(key === "resources" && hasGrown),
     );
-    if (differs.length === 0) return kept.id;
+    if (differs.length === 0) return stored.id;
     if (this.hasRebooted) return undefined;
     const why = isAdditive
       ? "Configuration change not permitted under 'additive' policy:"
@@ -55,7 +55,7 @@ export class Checkpoint {
   }
 
   /** Records the agent's id, and its properties at its first start with that id. */
-  public keepAgent(id: string, identity: AgentIdentity): void {
+  public storeAgent(id: string, identity: AgentIdentity): void {
     const directory = path.join(this.meta, "slaves", id);
     fs.mkdirSync(directory, { recursive: true });
     const info = path.join(directory, "slave.info");
@@ -78,13 +78,13 @@ export class Checkpoint {
   }
 
   /** Records the state of a task. */
-  public keepTask(task: KeptTask): void {
+  public storeTask(task: StoredTask): void {
     const directory = this.containerDirectory(task.container);
     fs.mkdirSync(directory, { recursive: true });
     const file = path.join(directory, "task.json");
     // a real agent records no data of a task
-    const kept = { ...task, task: { ...task.task, data: undefined } };
-    fs.writeFileSync(`${file}.new`, JSON.stringify(kept), { mode: 0o600 });
+    const stored = { ...task, task: { ...task.task, data: undefined } };
+    fs.writeFileSync(`${file}.new`, JSON.stringify(stored), { mode: 0o600 });
     fs.renameSync(`${file}.new`, file);
   }
 
@@ -100,14 +100,14 @@ export class Checkpoint {
   }
 
   /** All recorded tasks. */
-  public tasks(): readonly KeptTask[] {
+  public tasks(): readonly StoredTask[] {
     const directory = path.join(this.meta, "containers");
     if (!fs.existsSync(directory)) return [];
     return fs
       .readdirSync(directory)
       .map((container) => path.join(directory, container, "task.json"))
       .filter((file) => fs.existsSync(file))
-      .map((file) => readJson<KeptTask>(file));
+      .map((file) => readJson<StoredTask>(file));
   }
 
   /** Creates the sandbox of a run. The link `latest` points to the newest one of a task. */

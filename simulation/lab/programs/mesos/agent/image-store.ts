@@ -68,14 +68,14 @@ export class ImageStore {
 
   /** Removes images when the disk is too full, except those that are in use or excluded from removal. */
   public prune(
-    { image_disk_headroom: headroom, excluded_images: kept }: ImageGcConfig,
+    { image_disk_headroom: headroom, excluded_images: retained }: ImageGcConfig,
     used: readonly string[],
   ) {
     // as in Mesos, a pull must not lose its layers
     if (!fs.existsSync(this.directory) || this.pulling.size > 0) return;
     const { blocks, bfree } = fs.statfsSync(this.directory);
     if (1 - bfree / blocks <= 1 - headroom) return;
-    const spared = [...kept, ...used].map((image) => path.basename(this.fileOf(image)));
+    const spared = [...retained, ...used].map((image) => path.basename(this.fileOf(image)));
     for (const name of fs.readdirSync(this.directory)) {
       if (!spared.includes(name)) fs.rmSync(path.join(this.directory, name));
     }

@@ -30,7 +30,7 @@ export class MasterLink {
   private hasLeft = false;
 
   constructor(private readonly options: MasterLinkOptions) {
-    followLeader(options.master, (leader) => this.turnTo(leader), options.failed);
+    followLeader(options.master, (leader) => this.switchTo(leader), options.failed);
   }
 
   /** Host of the master it is registered with. */
@@ -52,7 +52,7 @@ export class MasterLink {
     stream?.close();
   }
 
-  private turnTo(leader: MasterAddress | undefined): void {
+  private switchTo(leader: MasterAddress | undefined): void {
     this.leader = leader;
     this.stream?.close();
     this.stream = undefined;
@@ -105,7 +105,7 @@ export class MasterLink {
 
   private async send(path: string, body: unknown): Promise<number | undefined> {
     if (this.leader === undefined) return undefined;
-    const answer = await post(this.leader, path, body).catch(() => undefined);
-    return answer?.status;
+    const response = await post(this.leader, path, body).catch(() => undefined);
+    return response?.status;
   }
 }

@@ -40,10 +40,10 @@ export class Provisioner {
   /** Removes the merged layers of all other images, unless a container may still use them. */
   public prune(images: readonly ImageParts[]): void {
     if (!fs.existsSync(this.directory) || this.merging.size > 0) return;
-    const kept = images.map((parts) => this.folderOf(parts));
+    const retained = images.map((parts) => this.folderOf(parts));
     const mounts = fs.readFileSync("/proc/mounts", "utf8");
     for (const folder of fs.readdirSync(this.directory).map((name) => path.join(this.directory, name)))
-      if (!kept.includes(folder) && !mounts.includes(folder)) fs.rmSync(folder, { recursive: true });
+      if (!retained.includes(folder) && !mounts.includes(folder)) fs.rmSync(folder, { recursive: true });
   }
 
   private folderOf({ config }: ImageParts): string {

@@ -3,12 +3,12 @@ import type { ClusterEvent, Message } from "../../../../mesos/cluster-event";
 import type { Terminal } from "../../../../mesos/execute/command-line";
 import type { Flags } from "../../../../mesos/execute/flags";
 import { ExecuteSession } from "../../../../mesos/execute/session";
-import { STREAM_HEADER } from "../../../../mesos/http/answer";
+import { STREAM_HEADER } from "../../../../mesos/http/response";
 import { basicAuthorization } from "../../../../mesos/http/basic-auth";
 import { SCHEDULER_PATH } from "../../../../mesos/http/scheduler-api";
 import { MESSAGES } from "../../../../mesos/messages";
 import type { TaskInfo } from "../../../../mesos/task-info";
-import { Answer, LineStream, Peer, post, postForLines } from "../../wire/json-lines";
+import { WireResponse, LineStream, Peer, post, postForLines } from "../../wire/json-lines";
 import { followLeader, MasterAddress } from "./leader-source";
 
 /** A running mesos-execute of the lab, connected to the leader by HTTP. */
@@ -36,15 +36,15 @@ export class Connection {
     this.session.start(listen());
     followLeader(
       flags.master ?? "",
-      (leader) => this.turnTo(leader),
+      (leader) => this.switchTo(leader),
       (error) => this.exit("execute.cpp:1085", error.message),
     );
   }
 
-  private turnTo(leader: MasterAddress | undefined): void {
+  private switchTo(leader: MasterAddress | undefined): void {
     this.leader = leader;
     this.stream?.close();
-    this.session.turn();
+    this.session.switchMaster();
   }
 
   private subscribe(body: object): boolean {
@@ -53,7 +53,7 @@ export class Connection {
     this.stream = postForLines<Message>(this.peer(this.leader), SCHEDULER_PATH, body, {
       opened: (headers) => (this.streamId = String(headers[STREAM_HEADER])),
       message: (message) => this.session.hear(message),
-      refused: (answer) => this.refused(answer),
+      refused: (response) => this.refused(response),
       closed: (orderly) =>
         this.session.disconnected(orderly ? "ended" : this.streamId === "" ? undefined : "broken"),
     });
@@ -68,7 +68,7 @@ export class Connection {
     this.calls = this.calls.then(send).catch(() => undefined);
   }
 
-  private refused({ status, line, body }: Answer): void {
+  private refused({ status, line, body }: WireResponse): void {
     if (status >= 400 && status < 500) {
       const text = `Received unexpected '${line}' (${body}) for SUBSCRIBE`;
       return this.exit("execute.cpp:674", MESSAGES.errorEvent(text));

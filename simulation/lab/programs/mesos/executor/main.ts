@@ -4,7 +4,7 @@ import * as path from "node:path";
 import type { StatusUpdate } from "../../../../mesos/status-update";
 import { TaskRun } from "../../../../mesos/task/task-run";
 import { LineStream, type Peer, post, postForLines } from "../../wire/json-lines";
-import { keptConnection } from "../../wire/libprocess-tls";
+import { persistentConnection } from "../../wire/libprocess-tls";
 import { log } from "../program";
 import { ContainerProcess } from "./container-process";
 import { ENDPOINT_FILE, EXECUTOR_PATHS, ExecutorHello, ExecutorSettings, ToExecutor } from "./settings";
@@ -26,7 +26,7 @@ class CommandExecutor {
     private readonly settings: ExecutorSettings,
     private readonly files: string,
   ) {
-    this.forUpdates = { ...peerOf(settings.agent), connection: keptConnection(settings.agent) };
+    this.forUpdates = { ...peerOf(settings.agent), connection: persistentConnection(settings.agent) };
   }
 
   /** Runs the task to its end. */
@@ -105,8 +105,8 @@ class CommandExecutor {
 
 async function insist(send: () => Promise<{ status: number }>): Promise<void> {
   for (;;) {
-    const answer = await send().catch(() => undefined);
-    if (answer?.status === 202) return;
+    const response = await send().catch(() => undefined);
+    if (response?.status === 202) return;
     await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
   }
 }

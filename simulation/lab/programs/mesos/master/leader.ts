@@ -160,7 +160,7 @@ export class Leader extends RunningCluster {
   }
 
   private readmit(registration: Registration, id: string): string {
-    this.step(reregister(this.state, registration, id, now()));
+    this.applyTransition(reregister(this.state, registration, id, now()));
     this.happen({ kind: "allocate" });
     return id;
   }

@@ -4,15 +4,15 @@ import type { ClusterEvent } from "../../../../mesos/cluster-event";
 import { ClusterState, emptyCluster } from "../../../../mesos/cluster-state";
 import { authenticate, Credential } from "../../../../mesos/http/basic-auth";
 import {
-  type Answer,
+  type ApiResponse,
   readRequest,
-  sendAnswer,
+  sendResponse,
   STREAM_HEADER,
   type Subscription,
-} from "../../../../mesos/http/answer";
-import { assetAnswer, isAsset, WEBUI_DIR } from "../../../../mesos/http/assets";
+} from "../../../../mesos/http/response";
+import { assetResponse, isAsset, WEBUI_DIR } from "../../../../mesos/http/assets";
 import type { JsonObject } from "../../../../mesos/http/json";
-import { answerAsMaster } from "../../../../mesos/http/master-api";
+import { respondAsMaster } from "../../../../mesos/http/master-api";
 import { metricsSnapshot } from "../../../../mesos/http/metrics";
 import {
   isSchedulerCall,
@@ -30,7 +30,7 @@ import { createServer } from "../../wire/libprocess-tls";
 import type { MasterInfo } from "../../zookeeper/master-info";
 import { allowed, May } from "../acls";
 import { isProven } from "../agent-proof";
-import { json, shownFlags } from "../answer";
+import { json, shownFlags } from "../response";
 import { LogFile } from "../log-file";
 import { AGENT_PATHS, AgentUpdate, Registration } from "../messages";
 import { log, now } from "../program";
@@ -75,14 +75,14 @@ export function masterServer(view: () => MasterView): http.Server {
   const logFile = new LogFile("master", view().flags.external_log_file);
   return createServer((request, response) => {
     request.socket.setKeepAlive(true, 5000);
-    answer(view(), logFile, request, response).catch((error: Error) => {
+    respond(view(), logFile, request, response).catch((error: Error) => {
       log("W", "process.cpp:2740", `Failed to answer ${request.url}: ${error.message}`);
       response.writeHead(500).end(error.message);
     });
   });
 }
 
-async function answer(
+async function respond(
   view: MasterView,
   logFile: LogFile,
   request: http.IncomingMessage,
@@ -92,14 +92,14 @@ async function answer(
   const isAgent = Object.values<string>(AGENT_PATHS).includes(url.pathname);
   const path = isAgent ? url.pathname : url.pathname.replace(/^\/master(?=\/)/, "");
   if (path === "/health") return void response.writeHead(200).end();
-  if (isAsset(path)) return sendAnswer(response, assetAnswer(path));
+  if (isAsset(path)) return sendResponse(response, assetResponse(path));
   const realm = OPEN_PATHS.includes(path) || isAgent ? undefined : realmOf(path);
   const principal = authenticate(request, view.credentials);
   if (realm !== undefined && isProtected(view.flags, realm) && principal === undefined) {
     return void response.writeHead(401, { "WWW-Authenticate": `Basic realm="mesos-master-${realm}"` }).end();
   }
   const may = allowed(view.flags.acls, principal);
-  if (logFile.isAsked(url)) return logFile.send(response, may);
+  if (logFile.isRequested(url)) return logFile.send(response, may);
   if (path === "/flags") {
     if (!may("view_flags")) return void response.writeHead(403).end();
     return json(response, { flags: shownFlags({ ...view.flags, webui_dir: WEBUI_DIR }) });
@@ -150,15 +150,15 @@ async function fromApi(
     return void response.writeHead(503).end(NOT_RECOVERED);
   }
   const state = leader?.state ?? followerState(view);
-  const asked = await readRequest(request);
-  const answerFrom = (known: ClusterState) =>
-    answerAsMaster(asked, { state: known, name: flags.cluster, address: info.hostname, now: now() });
-  const { event, refused } = answerFrom(state);
+  const apiRequest = await readRequest(request);
+  const respondFrom = (known: ClusterState) =>
+    respondAsMaster(apiRequest, { state: known, name: flags.cluster, address: info.hostname, now: now() });
+  const { event, refused } = respondFrom(state);
   const wanted = event ?? refused;
   if (wanted && !mayHappen(wanted, state, may)) return void response.writeHead(403).end();
-  const answer = answerFrom(event ? state : visibleState(state, may));
+  const respond = respondFrom(event ? state : visibleState(state, may));
   if (event) leader?.happen(event);
-  sendAnswer(response, answer);
+  sendResponse(response, respond);
 }
 
 function metricsOf(view: MasterView): JsonObject {
@@ -228,10 +228,10 @@ async function fromFramework(
   const body: unknown = JSON.parse(await textOf(request));
   const stream = request.headers[STREAM_HEADER]?.toString();
   const isOfficial = isSchedulerCall(body);
-  const answer = (isOfficial ? schedulerCall : executeCall)(body, stream, leader.state);
-  if (answer.event) leader.happen(authorized(answer.event, leader.state, may));
-  if (answer.subscription === undefined) return sendAnswer(response, answer);
-  const { framework, info, suppressed } = answer.subscription;
+  const respond = (isOfficial ? schedulerCall : executeCall)(body, stream, leader.state);
+  if (respond.event) leader.happen(authorized(respond.event, leader.state, may));
+  if (respond.subscription === undefined) return sendResponse(response, respond);
+  const { framework, info, suppressed } = respond.subscription;
   const format = isOfficial ? RECORD_IO : JSON_LINES;
   if (!may("register_frameworks", info.role))
     return refuseSubscription(response, format, MESSAGES.unauthorizedFramework(framework, info.role));
@@ -239,7 +239,7 @@ async function fromFramework(
 }
 
 /** Answers the simulated mesos-execute, which sends a subscription or an event as it is. */
-function executeCall(body: unknown, stream: string | undefined, state: ClusterState): Answer {
+function executeCall(body: unknown, stream: string | undefined, state: ClusterState): ApiResponse {
   if (stream === undefined) return { status: 200, subscription: body as Subscription };
   const event = body as Extract<ClusterEvent, { framework: string }>;
   return streamRefusal(state, event.framework, stream) ?? { status: 202, event };

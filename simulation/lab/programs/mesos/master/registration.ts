@@ -1,7 +1,7 @@
 import { type Agent, type ClusterState, isTerminal } from "../../../../mesos/cluster-state";
 import { register, type Report } from "../../../../mesos/registration";
 import { parseResources, resourcesOf } from "../../../../mesos/resources";
-import type { Step } from "../../../../mesos/step";
+import type { Transition } from "../../../../mesos/state-changes";
 import type { Registration, ReportedTask } from "../messages";
 
 /** Name of an agent in the model: its address and port. */
@@ -10,7 +10,12 @@ export function machineOf({ address, port }: Pick<Registration, "address" | "por
 }
 
 /** Registers an agent again under its former id. The leader takes over the tasks that the agent reports. A pure function. */
-export function reregister(state: ClusterState, registration: Registration, id: string, at: number): Step {
+export function reregister(
+  state: ClusterState,
+  registration: Registration,
+  id: string,
+  at: number,
+): Transition {
   const agent: Agent = {
     id,
     machine: machineOf(registration),

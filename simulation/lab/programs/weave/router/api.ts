@@ -9,13 +9,13 @@ export const API = { host: "127.0.0.1", port: 6784 } as const;
 /** Server that answers the `weave` script, the plugin, and requests for status or reports. */
 export function apiServer(view: RouterView, overlay: Overlay): http.Server {
   return http.createServer((request, response) => {
-    answer(view, overlay, request, response).catch((error: Error) =>
+    respond(view, overlay, request, response).catch((error: Error) =>
       response.writeHead(500).end(`${error.message}\n`),
     );
   });
 }
 
-async function answer(
+async function respond(
   view: RouterView,
   overlay: Overlay,
   request: http.IncomingMessage,

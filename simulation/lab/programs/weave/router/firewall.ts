@@ -55,7 +55,7 @@ export class Firewall {
     private readonly iptables: Iptables = realIptables,
   ) {
     const { isEncrypted } = options;
-    for (const [table = "", chain = ""] of [...CHAINS, ...(isEncrypted ? IPSEC_CHAINS : [])].map(wordsOf))
+    for (const [table = "", chain = ""] of [...CHAINS, ...(isEncrypted ? IPSEC_CHAINS : [])].map(tokensOf))
       if (!this.try("-N", [table, chain, ""])) this.must("-F", [table, chain, ""]);
     for (const rule of [...appended(options), ...(isEncrypted ? IPSEC_RULES : [])])
       if (!this.try("-C", rule)) this.must("-A", rule);
@@ -88,7 +88,7 @@ export class Firewall {
   }
 
   private try(verb: string, [table, chain, text]: Rule): boolean {
-    return this.iptables(["--wait", "-t", table, verb, chain, ...wordsOf(text)]);
+    return this.iptables(["--wait", "-t", table, verb, chain, ...tokensOf(text)]);
   }
 
   private must(verb: string, rule: Rule): void {
@@ -133,8 +133,8 @@ function fromDocker(bridge: string, address: string): string[] {
   ];
 }
 
-function wordsOf(text: string): string[] {
-  return [...text.matchAll(/"([^"]*)"|\S+/g)].map(([word, quoted]) => quoted ?? word);
+function tokensOf(text: string): string[] {
+  return [...text.matchAll(/"([^"]*)"|\S+/g)].map(([token, quoted]) => quoted ?? token);
 }
 
 /** Like the real router, it never uses the legacy variant. */

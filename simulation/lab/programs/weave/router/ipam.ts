@@ -10,7 +10,7 @@ import { divide, donate, freeAddress, mergeRings, Range, richest, Ring, takeOver
 export type IpamInit = { readonly kind: "consensus"; readonly peers: number } | { readonly kind: "observer" };
 
 /** Data that is kept across restarts. */
-interface Kept {
+interface Stored {
   readonly range: string;
   readonly ring: Ring;
   readonly seeds: readonly string[];
@@ -22,7 +22,7 @@ const TICK_MS = 1000;
 const RETRY_MS = 200;
 
 /** How long a peer may take to answer a request for addresses, in milliseconds. */
-const ANSWER_MS = 3000;
+const RESPONSE_MS = 3000;
 
 /** Number of ticks for which a quorum must last. By then every peer knows whether there is a ring already. */
 const STEADY_TICKS = 2;
@@ -36,7 +36,7 @@ export class Ipam {
   public readonly pending = new Set<string>();
   private addresses: Record<string, string> = {};
   private steady = 0;
-  private askedAt = 0;
+  private requestedAt = 0;
 
   constructor(
     private readonly name: string,
@@ -87,13 +87,13 @@ export class Ipam {
   /** Gives a container an address that a user chose. */
   public claim(id: string, address: string): void {
     this.addresses = { ...this.addresses, [id]: address };
-    this.keep();
+    this.store();
   }
 
   /** Frees the address of a container. */
   public release(id: string): void {
     this.addresses = Object.fromEntries(Object.entries(this.addresses).filter(([other]) => other !== id));
-    this.keep();
+    this.store();
   }
 
   /** Takes over the addresses of a peer that is gone for good. Returns their number. */
@@ -112,11 +112,11 @@ export class Ipam {
   /** Loads the data from before a restart, unless it belongs to another range. */
   private recall(): void {
     if (!fs.existsSync(this.file)) return;
-    const kept = JSON.parse(fs.readFileSync(this.file, "utf8")) as Kept;
-    if (kept.range !== this.rangeText) return;
-    this.ring = kept.ring;
-    this.seeds = kept.seeds;
-    this.addresses = { ...kept.addresses };
+    const stored = JSON.parse(fs.readFileSync(this.file, "utf8")) as Stored;
+    if (stored.range !== this.rangeText) return;
+    this.ring = stored.ring;
+    this.seeds = stored.seeds;
+    this.addresses = { ...stored.addresses };
   }
 
   /** Merges a peer's ring into this one. Peers with another range, or with a ring that others created, are refused. */
@@ -151,11 +151,11 @@ export class Ipam {
   private take(id: string): boolean {
     const free = freeAddress(this.ring, this.name, this.taken, this.range);
     if (free === undefined) {
-      this.askForSpace();
+      this.requestSpace();
       return false;
     }
     this.addresses = { ...this.addresses, [id]: formatAddress(free) };
-    this.keep();
+    this.store();
     return true;
   }
 
@@ -163,13 +163,13 @@ export class Ipam {
    * Asks the peer with the most addresses for some. It makes one request at a time, because each one takes half of that peer's
    * free addresses.
    */
-  private askForSpace(): void {
-    if (Date.now() - this.askedAt < ANSWER_MS) return;
+  private requestSpace(): void {
+    if (Date.now() - this.requestedAt < RESPONSE_MS) return;
     const peers = this.mesh.established.map(({ peer }) => peer?.name ?? "");
     const donor =
       this.ring.length === 0 ? this.electors.find((name) => peers.includes(name)) : richest(this.ring, peers);
     if (donor === undefined) return;
-    this.askedAt = Date.now();
+    this.requestedAt = Date.now();
     this.mesh.tell(donor, { kind: "space" });
   }
 
@@ -190,13 +190,13 @@ export class Ipam {
   private set(ring: Ring): void {
     if (JSON.stringify(ring) === JSON.stringify(this.ring)) return;
     this.ring = ring;
-    this.keep();
+    this.store();
   }
 
-  private keep(): void {
+  private store(): void {
     const { rangeText: range, ring, seeds, addresses } = this;
-    const kept: Kept = { range, ring, seeds, addresses };
-    fs.writeFileSync(`${this.file}.new`, JSON.stringify(kept));
+    const stored: Stored = { range, ring, seeds, addresses };
+    fs.writeFileSync(`${this.file}.new`, JSON.stringify(stored));
     fs.renameSync(`${this.file}.new`, this.file);
   }
 }

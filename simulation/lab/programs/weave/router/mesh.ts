@@ -152,8 +152,8 @@ export class Mesh extends EventEmitter<MeshEvents> {
     const { connLimit } = this.options;
     if (others.length === 0 && connLimit > 0 && this.established.length > connLimit)
       return connection.close(`Connection limit reached (${connLimit})`);
-    const isKept = connection.outbound === this.options.name < (connection.peer?.name ?? "");
-    if (others.length > 0 && !isKept) return connection.close("Multiple connections");
+    const isRetained = connection.outbound === this.options.name < (connection.peer?.name ?? "");
+    if (others.length > 0 && !isRetained) return connection.close("Multiple connections");
     for (const other of others) other.close("Multiple connections");
     this.note(hostOf(connection), "established", "");
     this.retries.delete(hostOf(connection));

@@ -80,9 +80,9 @@ export function donate(ring: Ring, from: string, to: string, taken: readonly num
   const firstFree = Math.max(largest.start, ...inside.map((address) => address + 1));
   const given = Math.floor((end - firstFree) / 2);
   if (given === 0) return ring;
-  const kept: Span = { ...largest, size: largest.size - given, version: largest.version + 1 };
+  const retained: Span = { ...largest, size: largest.size - given, version: largest.version + 1 };
   const donated: Span = { start: end - given, size: given, peer: to, version: 1 };
-  return mergeRings(ring, [kept, donated]);
+  return mergeRings(ring, [retained, donated]);
 }
 
 /** Transfers all addresses of a peer that is gone for good to another one. */
