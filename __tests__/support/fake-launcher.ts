@@ -37,6 +37,7 @@ answer() {
 while IFS= read -r line; do
   [[ $line =~ ^..id..([0-9]+).*\\"request\\":\\"([a-z-]+)\\",\\"params\\":(.*).$ ]] || continue
   id=\${BASH_REMATCH[1]} request=\${BASH_REMATCH[2]} params=\${BASH_REMATCH[3]}
+  params=\${params%,\\"operation\\":\\"*\\"}
   # A request that was sent before the greeting arrives twice.
   ((!seen[id]++)) || continue
   [[ $params =~ \\"name\\":\\"([^\\"]*) ]] && name=\${BASH_REMATCH[1]}
