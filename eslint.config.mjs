@@ -37,9 +37,9 @@ const LAYERS = {
     "machine",
     "ssh",
     "task",
+    "access",
     "deployment",
     "workloads",
-    "access",
     "cluster",
     "guard",
     "monitoring",
@@ -47,10 +47,10 @@ const LAYERS = {
     "sock-shop",
     "app",
   ],
-  "lib/task": ["volumes", "placement", "properties", "definition", "images", "exposure"],
+  "lib/task": ["volumes", "placement", "properties", "definition", "images", "."],
   "lib/workloads": ["image-volumes", "roles", "jobs", "."],
-  "lib/access": ["firewall", "routes", "balancers"],
-  "lib/cluster": ["live-cluster-rules", "common", "imported", "aws", "hosts", "environments"],
+  "lib/access": ["firewall", "routes", "exposure"],
+  "lib/cluster": ["live-cluster-rules", "common", "imported", "aws", "hosts", "balancers", "environments"],
   "lib/compose": ["reading", "planning", "live-rules", "."],
   "lib/app": ["settings", "variables", "state", "live-cluster-rules", "."],
   client: ["system", "terminal", "ssh-keys", "stacks", "terraform", "cluster"],
@@ -83,7 +83,7 @@ const LAYERS = {
 
 /** Folders that use all of these layers, so no layer may import them. */
 const USERS = {
-  lib: ["client", "simulation", "cli", "development"],
+  lib: ["machines", "client", "simulation", "cli", "development"],
   client: ["simulation", "cli", "development"],
   simulation: ["cli", "development"],
   cli: ["development"],

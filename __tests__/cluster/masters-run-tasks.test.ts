@@ -7,7 +7,7 @@ import { NetworkInterface } from "@cdktf/provider-aws/lib/network-interface";
 
 import { USER_DATA_LIMIT_BYTES } from "../../lib/machine/user-data-base64";
 import type { MesosClusterProps } from "../../lib/cluster/aws/cluster-props";
-import { LoadBalancer } from "../../lib/access/balancers/load-balancer";
+import { LoadBalancer } from "../../lib/cluster/balancers/load-balancer";
 import { MesosTask } from "../../lib/workloads/mesos-task";
 import type { MesosTaskProps } from "../../lib/task/properties/mesos-task-props";
 import type { ClusterOutput } from "../../client/cluster/outputs/cluster-outputs";

@@ -29,7 +29,7 @@ describe("the output of a cluster", () => {
         key_file: "/keys/demo",
         bastion: { host: "192.0.2.1", port: 22 },
         masters: [machine],
-        agents: [machine, machine, machine],
+        agents: [machine, ...[1, 2].map((number) => ({ ...machine, name_in_group: `agent-big-${number}` }))],
         node_addresses: ["10.0.0.4", ...Array<unknown>(3).fill(expect.stringContaining(".private_ip}"))],
         outdated: expect.stringMatching(/^\$\{try\(.*demo-agent-big-2/),
         format: '${var.mesos_migration == "running" ? 0 : 7}',

@@ -9,8 +9,8 @@ import {
   type TaskRoute,
 } from "../../lib";
 import type { Way } from "../../lib/contracts/exposure";
-import { bypassProblems } from "../../lib/task/exposure/exposure-checks";
-import { waysTo } from "../../lib/task/exposure/ways";
+import { bypassProblems } from "../../lib/access/exposure/exposure-checks";
+import { waysTo } from "../../lib/access/exposure/ways";
 import { TaskRegistry } from "../../lib/deployment/task-registry";
 import { titleOf } from "../../lib/task/properties/task-route";
 import { orderedRoutes, parseServices } from "../../machines/runtime/router/routes";

@@ -2,7 +2,7 @@ import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { TerraformStack } from "cdktf";
 
-import { LoadBalancer } from "../../lib/access/balancers/load-balancer";
+import { LoadBalancer } from "../../lib/cluster/balancers/load-balancer";
 import { testApp, testCluster, testNetwork } from "../support/stacks";
 import { type Block, configurationOf } from "../support/template";
 

@@ -6,7 +6,7 @@ import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { type App, TerraformStack, Testing } from "cdktf";
 
-import type { IMesosCluster } from "../../lib/workloads/i-mesos-cluster";
+import type { IMesosCluster } from "../../lib/task/i-mesos-cluster";
 import { MesosCluster } from "../../lib/cluster/aws/mesos-cluster";
 import type { MesosClusterProps } from "../../lib/cluster/aws/cluster-props";
 import type { INetwork } from "../../lib/network/i-network";

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { MesosTask } from "../../lib";
 import { readSettings } from "../../lib/app/settings/read-settings";
 import { SockShopStack, StateLocation } from "../../lib/app/index";
-import type { IMesosCluster } from "../../lib/workloads/i-mesos-cluster";
+import type { IMesosCluster } from "../../lib/task/i-mesos-cluster";
 import { testCluster } from "../support/stacks";
 import { describeTerraform, type TerraformProject, terraformProject } from "../support/terraform";
 

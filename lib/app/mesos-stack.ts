@@ -3,7 +3,7 @@ import { Aspects, TerraformStack } from "cdktf";
 import type { Construct } from "constructs";
 import { CostReport } from "../guard/cost-report";
 import { SecurityGuard } from "../guard/security-guard";
-import { LoadBalancer } from "../access/balancers/load-balancer";
+import { LoadBalancer } from "../cluster/balancers/load-balancer";
 import type { MesosClusterProps } from "../cluster/aws/cluster-props";
 import { MesosCluster } from "../cluster/aws/mesos-cluster";
 import { FlowLogs } from "../network/flow-logs";

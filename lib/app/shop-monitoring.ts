@@ -1,7 +1,7 @@
 import { HISTORY_VOLUME } from "../contracts/monitoring-names";
 import type { HostCluster } from "../cluster/hosts/host-cluster";
 import { Volume } from "../cluster/volume";
-import type { IMesosCluster } from "../workloads/i-mesos-cluster";
+import type { IMesosCluster } from "../task/i-mesos-cluster";
 import { MesosCluster } from "../cluster/aws/mesos-cluster";
 import { TaskSecret } from "../task/properties/task-secret";
 import { type AlertOptions, channelVariable, URL_CHANNELS } from "../monitoring/alert-options";

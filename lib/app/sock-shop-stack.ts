@@ -6,7 +6,7 @@ import { SecurityGuard } from "../guard/security-guard";
 import { instanceSize, type MachineSize, taskResources } from "../machine/instance-type";
 import { masterResourcesOf } from "../cluster/common/agent-size";
 import { Volume } from "../cluster/volume";
-import type { IMesosCluster } from "../workloads/i-mesos-cluster";
+import type { IMesosCluster } from "../task/i-mesos-cluster";
 import { MesosCluster } from "../cluster/aws/mesos-cluster";
 import { hasOwnLogin, type MesosHost } from "../ssh/mesos-host";
 import type { IVolume } from "../task/volumes/volume";

@@ -9,7 +9,7 @@ import { TaskRegistry } from "../deployment/task-registry";
 import { validateStack } from "../task/properties/resolve-task";
 import { Volumes } from "../task/volumes/volumes";
 import { ImportedCluster } from "./imported/imported-cluster";
-import type { IMesosCluster } from "../workloads/i-mesos-cluster";
+import type { IMesosCluster } from "../task/i-mesos-cluster";
 import {
   type HostVolumeProps,
   type IVolume,

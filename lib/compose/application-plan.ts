@@ -72,8 +72,7 @@ export function applicationPlan(
   others?: readonly string[],
 ): ApplicationPlan {
   validateProps(scope, props);
-  const { services: options = {} } = props;
-  const applicationName = applicationNameOf(scope, props);
+  const [options, applicationName] = [props.services ?? {}, applicationNameOf(scope, props)];
   const added = others ?? addedServices(applicationName);
   // The copy of a project that a rehearsal makes has no .env.
   const folder = originalProject(scope) ?? resolve();

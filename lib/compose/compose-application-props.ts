@@ -1,5 +1,5 @@
 import type { ITerraformDependable } from "cdktf";
-import type { IMesosCluster } from "../workloads/i-mesos-cluster";
+import type { IMesosCluster } from "../task/i-mesos-cluster";
 import type { Protection } from "../task/properties/protection-options";
 import type { IVolume } from "../task/volumes/volume";
 import type { ComposeServiceOptions } from "./planning/compose-service-options";

@@ -1,12 +1,12 @@
 /** Declares the tasks and jobs of an application. What they refuse becomes a finding about the file, so that a user sees all at once. */
 import type { Construct } from "constructs";
 import { PropertyError, ValidationError } from "../errors";
-import type { IMesosCluster } from "../workloads/i-mesos-cluster";
+import type { IMesosCluster } from "../task/i-mesos-cluster";
 import { MesosJob } from "../workloads/jobs/mesos-job";
 import type { MesosJobProps } from "../workloads/jobs/mesos-job-props";
 import { ApplicationUpdate } from "../deployment/application-update";
 import { TaskRegistry } from "../deployment/task-registry";
-import type { FileService } from "../task/exposure/ways";
+import type { FileService } from "../access/exposure/ways";
 import { MesosTask } from "../workloads/mesos-task";
 import type { Origin } from "../contracts/policy-format";
 import type { MesosTaskProps } from "../task/properties/mesos-task-props";

@@ -235,7 +235,7 @@ function inspected(
   plan: ApplicationPlan,
   web: WebPort | undefined,
 ): InspectedService {
-  const { service, isJob, properties, secrets, argumentTitles, files, routes } = planned;
+  const { service, isJob, properties, secrets, argTitles, files, routes } = planned;
   const { name, taskName, keys } = service;
   const { replicas = 1, cpus = 0, memoryMiB = 0, memoryLimitMiB = 0 } = properties;
   const { limits, reservations } = keys.deploy?.resources ?? {};
@@ -264,7 +264,7 @@ function inspected(
     ports: [...ports.values()],
     routes: routes.map(({ url, effect, needsCertificate }) => ({ url, effect, needsCertificate })),
     secrets: [
-      ...new Set([...secrets.keys()].map((one) => argumentTitles.get(one) ?? one)),
+      ...new Set([...secrets.keys()].map((one) => argTitles.get(one) ?? one)),
       ...files.filter(({ content }) => "secret" in content).map(({ path }) => path),
     ],
     data: dataOf(planned).map(({ path, source, unconfirmedMiB }) => ({

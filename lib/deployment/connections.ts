@@ -6,7 +6,7 @@ import { checkedText } from "../private/checked-props";
 import { dropCircularWaits } from "../private/circular-waits";
 import { validateKind } from "../private/property-kinds";
 import { invalid, known, validateForm, validateWholeNumber } from "../private/value-checks";
-import type { IMesosCluster } from "../workloads/i-mesos-cluster";
+import type { IMesosCluster } from "../task/i-mesos-cluster";
 import { portOfDatabase } from "./closed-databases";
 import { TaskRegistry } from "./task-registry";
 import { waitFor } from "./preparations";

@@ -8,7 +8,7 @@ import { hasPublicName, hostOf, RouteProtocol, type TaskRoute, titleOf } from ".
 import type { TaskSettings } from "../task/properties/task-rules";
 import { redirectLoop } from "./redirect-loop";
 import { directPortWarnings, webPortProblems } from "./direct-ports";
-import type { DeclaredRoute } from "../task/exposure/exposure-checks";
+import type { DeclaredRoute } from "../access/exposure/exposure-checks";
 import type { Routers } from "../access/routes/routers";
 import { warnAtSynth } from "../private/synth-output";
 

@@ -1,5 +1,5 @@
 import type { TerraformStack } from "cdktf";
-import type { RouteAccess } from "../task/exposure/ingress";
+import type { RouteAccess } from "../access/exposure/ingress";
 import type { Entrance } from "../access/routes/routers";
 import { known } from "../private/value-checks";
 import type { MesosHost } from "../ssh/mesos-host";

@@ -1,7 +1,7 @@
 import type { Construct } from "constructs";
 import { HISTORY_VOLUME } from "../contracts/monitoring-names";
 import { ValidationError } from "../errors";
-import type { IMesosCluster } from "../workloads/i-mesos-cluster";
+import type { IMesosCluster } from "../task/i-mesos-cluster";
 import { TaskRegistry } from "../deployment/task-registry";
 import type { IVolume } from "../task/volumes/volume";
 import { Volumes } from "../task/volumes/volumes";

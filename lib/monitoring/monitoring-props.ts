@@ -1,5 +1,5 @@
 import type { ITerraformDependable } from "cdktf";
-import type { IMesosCluster } from "../workloads/i-mesos-cluster";
+import type { IMesosCluster } from "../task/i-mesos-cluster";
 import type { TaskRoute } from "../task/properties/task-route";
 import type { IVolume } from "../task/volumes/volume";
 import type { AlertOptions } from "./alert-options";

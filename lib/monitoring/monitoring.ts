@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { Annotations, Aspects, dependable, type TerraformResource, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
-import type { IMesosCluster } from "../workloads/i-mesos-cluster";
+import type { IMesosCluster } from "../task/i-mesos-cluster";
 import { MesosCluster } from "../cluster/aws/mesos-cluster";
 import { MesosTask } from "../workloads/mesos-task";
 import { leastReplicas } from "../task/properties/task-autoscaling";

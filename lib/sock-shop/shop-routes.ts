@@ -1,6 +1,6 @@
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import type { IMesosCluster } from "../workloads/i-mesos-cluster";
+import type { IMesosCluster } from "../task/i-mesos-cluster";
 import type { TaskRoute } from "../task/properties/task-route";
 import { validateKind } from "../private/property-kinds";
 import type { SockShopServiceOptions } from "./service-options";

@@ -1,7 +1,7 @@
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { HostCluster } from "../cluster/hosts/host-cluster";
-import type { IMesosCluster } from "../workloads/i-mesos-cluster";
+import type { IMesosCluster } from "../task/i-mesos-cluster";
 import { MesosCluster } from "../cluster/aws/mesos-cluster";
 import { TaskRegistry } from "../deployment/task-registry";
 import type { IVolume } from "../task/volumes/volume";

@@ -1,7 +1,7 @@
 import type { ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import type { IMesosCluster } from "../workloads/i-mesos-cluster";
+import type { IMesosCluster } from "../task/i-mesos-cluster";
 import { MesosTask } from "../workloads/mesos-task";
 import type { MesosTaskProps } from "../task/properties/mesos-task-props";
 import { ROUTER_PORTS } from "../contracts/ports";

@@ -1,7 +1,7 @@
 import { Construct } from "constructs";
 
 import { checkedProps } from "../private/checked-props";
-import type { IMesosCluster } from "./i-mesos-cluster";
+import type { IMesosCluster } from "../task/i-mesos-cluster";
 import { TaskRegistry } from "../deployment/task-registry";
 import { RawBlock } from "../private/raw-block";
 import { validateForm } from "../private/value-checks";

@@ -16,7 +16,6 @@ export const [LOG_DAYS, LOG_MIB] = [7, 500];
 /** The task and the visitor get the id of a request in this header. */
 export const REQUEST_ID_HEADER = "X-Request-Id";
 
-// eslint-disable-next-line no-restricted-syntax -- a field, and not the folder of that name
 const CLIENT = "client";
 
 /** The fields of a line, in their order. Each is written as `NAME=VALUE`, with `-` if it is unknown. */

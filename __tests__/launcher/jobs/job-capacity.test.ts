@@ -64,10 +64,11 @@ function job({ cpus = 0.01, mem = 32, ...others }: Amounts) {
 
 beforeEach(() => withAgents({}));
 
-it("installs a job without room, with the warning of the manual", async () => {
+it("installs a job without capacity, with the warning of the manual", async () => {
   for (const [name, mem] of Object.entries({ "agent-metrics": 64, db: 128, monitoring: 512, web: 128 }))
     service(name, { mem });
-  const [warning] = /^warning: .*\n/m.exec(readPage("docs/jobs.md")) ?? [];
+  // Commands put the name in place of the address.
+  const warning = /^warning: .*\n/m.exec(readPage("docs/jobs.md"))?.[0].replace("agent-1", "10.0.1.1");
 
   expect(await job({ mem: 768 })).toMatchObject({
     code: 0,

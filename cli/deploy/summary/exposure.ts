@@ -33,7 +33,7 @@ interface OpenWay {
 /** See `hasDefaultCidrs`. */
 const KEPT_CIDRS = "routes that other stacks deployed with those networks keep them until their next deploy";
 
-/** The entries of the record from `lib/task/exposure/exposure-record.ts`. Unknown ones are missing. */
+/** The entries of the record from `lib/access/exposure/exposure-record.ts`. Unknown ones are missing. */
 export function exposureIn(values: Values | undefined): Texts | undefined {
   return values && ((values.triggers_replace ?? {}) as Texts);
 }

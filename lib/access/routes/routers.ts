@@ -9,7 +9,6 @@ import { byFamily } from "../../network/ipv6";
 import { resolvedOnce } from "../../private/resolved-once";
 import { secretsHash } from "../../private/secrets-hash";
 import { TerraformData } from "../../private/terraform-data";
-import type { Join } from "../../cluster/common/join";
 import { BALANCED_DNS_PORT, DNS_PORT } from "../../contracts/ports";
 import type { RouterOptions } from "../../machine/setup/router-options";
 import { type MachineProvisioner, onNode, uploadDirectory, UPLOADS } from "../../ssh/connection";
@@ -30,7 +29,12 @@ export interface RoutersProps extends ClusterBasics {
   /** Without them, the cluster has no routers. */
   readonly options?: RouterOptions;
   readonly masters: readonly MesosHost[];
-  readonly join: Join;
+  /** The cluster's `Join`, as far as routers need it. */
+  readonly join: {
+    readonly ready: NullResource;
+    resourceOf(machine: MesosHost): NullResource;
+    derived(purpose: string): string;
+  };
   /** Whether the machines are on AWS, where one that refuses connections is lost. */
   readonly isOnAws: boolean;
   /**

@@ -60,7 +60,7 @@ import type { MesosHost } from "../../ssh/mesos-host";
 import { checkPrivateKey, waitFor } from "../../ssh/private-key";
 import { CloudVolumes } from "../../task/volumes/cloud-volumes";
 import type { IVolume, VolumeProps } from "../../task/volumes/volume";
-import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
+import type { IMesosCluster } from "../../task/i-mesos-cluster";
 import { validateIdentifier } from "../../private/value-checks";
 import { type OutboundRule } from "../../access/firewall/outbound-rule";
 import { childOf } from "../../private/shared-children";

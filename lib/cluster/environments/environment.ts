@@ -8,7 +8,7 @@ import { validateKinds } from "../../private/property-kinds";
 import { childOf } from "../../private/shared-children";
 import { writeAtSynth } from "../../private/synth-output";
 import { TaskRegistry } from "../../deployment/task-registry";
-import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
+import type { IMesosCluster } from "../../task/i-mesos-cluster";
 import { chosenEnvironment, validateNames } from "./choice";
 import { EnvironmentStack } from "./environment-stack";
 import { guestCluster } from "./guest-cluster";

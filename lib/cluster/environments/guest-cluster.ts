@@ -4,7 +4,7 @@ import type { Construct } from "constructs";
 import { environmentAround } from "../../private/environments";
 import { terraformLiteral } from "../../private/terraform-literal";
 import { TaskRegistry } from "../../deployment/task-registry";
-import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
+import type { IMesosCluster } from "../../task/i-mesos-cluster";
 import { HostCluster } from "../hosts/host-cluster";
 import { StateCopy } from "../common/state-copy";
 import { referenceTo, referToCluster } from "../imported/cluster-reference";

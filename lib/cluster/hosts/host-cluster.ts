@@ -14,7 +14,7 @@ import { reserveAgentAddress } from "../live-cluster-rules/preserved-roles";
 import { TaskRegistry } from "../../deployment/task-registry";
 import { zooKeeperUrl } from "../common/master-addresses";
 import { MasterCount } from "../live-cluster-rules/master-count";
-import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
+import type { IMesosCluster } from "../../task/i-mesos-cluster";
 import { artifactsFile, type NodeArtifacts } from "../../machine/setup/machine-artifacts";
 import { nodesOf, rolesOf } from "../../machine/setup/machine-roles";
 import { type OpenPort, ROUTER_PORTS, ZOOKEEPER_PORT } from "../../contracts/ports";

@@ -64,12 +64,11 @@ export function planHosts(scope: Construct, props: HostClusterProps): HostPlan {
   validateAgentResources(scope, props.agentResources);
   validateNodeOptions(scope, props);
   const weave = props.weave ?? new WeaveNetwork(scope, "Weave", { mtu: HOST_MTU });
-  if (!weave.encrypted) {
+  if (!weave.encrypted)
     throw new ValidationError(
       scope,
       "'weave.encrypted' must be true, got false; the hosts may be in networks that others can read",
     );
-  }
   const range = parseNetwork(weave.ipRange) as Cidr;
   validateHosts(scope, props, range);
   const ssh = resolveSshAccess(scope, withOwnKey(scope, props.ssh), "ubuntu");
@@ -86,9 +85,8 @@ export function planHosts(scope: Construct, props: HostClusterProps): HostPlan {
   );
   const agents = props.agents.map((host, index) => {
     const id = agentId(machineName(host), index);
-    return (
-      masters[masterOf[index] as number] ?? planned(host, id, addressAt(nodes, addressNumber(id, nodes.size)))
-    );
+    const master = masters[masterOf[index] as number];
+    return master ?? planned(host, id, addressAt(nodes, addressNumber(id, nodes.size)));
   });
   const all = nodesOf({ masters, agents });
   refuseSamePlace(scope, all);

@@ -4,7 +4,7 @@ import { ValidationError } from "../../errors";
 import { ownProps, checkedProps } from "../../private/checked-props";
 import { TaskRegistry } from "../../deployment/task-registry";
 import type { SharedCluster } from "../../deployment/shared-cluster";
-import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
+import type { IMesosCluster } from "../../task/i-mesos-cluster";
 import type { ClusterReference } from "./imported-cluster";
 import type { ClusterReferenceOptions } from "./reference-options";
 import { invalid } from "../../private/value-checks";

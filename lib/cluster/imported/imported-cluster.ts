@@ -12,7 +12,7 @@ import { checkedProps } from "../../private/checked-props";
 import { validateAgentResources, validateInstanceType } from "../common/agent-size";
 import { TaskRegistry } from "../../deployment/task-registry";
 import { type LauncherOptions, type TaskRegistryProps } from "../../deployment/task-registry-props";
-import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
+import type { IMesosCluster } from "../../task/i-mesos-cluster";
 import { childOf } from "../../private/shared-children";
 import { Outbound } from "../../access/firewall/outbound";
 import { CloudVolumes } from "../../task/volumes/cloud-volumes";

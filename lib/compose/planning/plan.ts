@@ -34,7 +34,7 @@ export interface PlannedService extends MountedService, ServiceRoutes {
   /** The values of its secret variables. */
   readonly secrets: ReadonlyMap<string, string>;
   /** The secret words as a report shows them, by their names. */
-  readonly argumentTitles: ReadonlyMap<string, string>;
+  readonly argTitles: ReadonlyMap<string, string>;
   /** Those of its secret texts that are written in the Compose file itself. */
   readonly literals: ReadonlySet<string>;
 
@@ -113,11 +113,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
       ...(!isJob && healthOf(service, secrets, order.isAwaited(service, "service_healthy"), loadSec)),
     });
     const files = grantedFiles(service, secrets, read);
-    const hidden = {
-      secrets: secrets.values,
-      literals: secrets.literals,
-      argumentTitles: secrets.argumentTitles,
-    };
+    const hidden = { secrets: secrets.values, literals: secrets.literals, argTitles: secrets.argTitles };
     return { service, isJob, properties, mounts: mounts.of(service), files, ...hidden, ...routesOf(service) };
   });
   return withRestrictions(withImageVolumes(planned, uses, options.volume), project, options.isProtected);

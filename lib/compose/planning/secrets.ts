@@ -31,7 +31,7 @@ export class ServiceSecrets {
   /** The values of its secret variables, including those that stand for words. */
   public readonly values = new Map<string, string>();
   /** The secret words as a report shows them, by their names. */
-  public readonly argumentTitles = new Map<string, string>();
+  public readonly argTitles = new Map<string, string>();
   /** The secret texts that are written in the Compose file itself. */
   public readonly literals = new Set<string>();
   /** By template, which all words of a command share. */
@@ -79,7 +79,7 @@ export class ServiceSecrets {
       if (word === "" || !isSecret) return word;
       const name = `${ARGUMENT_PREFIX}${String(path[0]).toUpperCase()}_${index + 1}`;
       this.values.set(name, word);
-      this.argumentTitles.set(name, `a part of ${path[0]}`);
+      this.argTitles.set(name, `a part of ${path[0]}`);
       return argumentReference(name);
     });
   }

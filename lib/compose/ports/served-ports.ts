@@ -1,6 +1,6 @@
 /** Finds the ports of a file's services that visitors are meant to reach through a route or a proxy, and so not directly. */
 import { hasGuards } from "../../contracts/exposure";
-import { guardsOf, type OwnProxy } from "../../task/exposure/ways";
+import { guardsOf, type OwnProxy } from "../../access/exposure/ways";
 import type { TaskRoute } from "../../task/properties/task-route";
 import type { PlannedService } from "../planning/plan";
 import { UNREAD } from "../proxies/former-rules";

@@ -1,6 +1,6 @@
 /** Reads the guards that a proxy has for services with routes of their own. The rest of its settings no longer matters, so nothing is refused. */
 import type { Guards, Requests } from "../../contracts/exposure";
-import { type FormerRule, guardsOf } from "../../task/exposure/ways";
+import { type FormerRule, guardsOf } from "../../access/exposure/ways";
 import type { ComposeService } from "../planning/service";
 import { EVERYTHING, type Match } from "./matches";
 import { readNginxProxy, virtualHostOf } from "./nginx/virtual-hosts";

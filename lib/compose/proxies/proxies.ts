@@ -6,7 +6,7 @@ import type { Findings } from "../reading/findings";
 import type { Project } from "../reading/model";
 import type { ReadProject } from "../reading/project";
 import { find, plain } from "../reading/tree";
-import type { FormerRule } from "../../task/exposure/ways";
+import type { FormerRule } from "../../access/exposure/ways";
 import { formerNginxRules, type ServiceRule } from "./former-rules";
 import { checkLabels, labelsInFiles, reportOtherLabels, writtenLabels } from "./labels";
 import { MountedFiles } from "./mounted-files";

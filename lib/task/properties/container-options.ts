@@ -1,5 +1,5 @@
 import type { ITerraformDependable } from "cdktf";
-import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
+import type { IMesosCluster } from "../i-mesos-cluster";
 import type { LimitOptions } from "./limit-options";
 import type { MountOptions } from "./mount-options";
 import type { NameOptions } from "./name-options";

@@ -1,6 +1,6 @@
 import type { TerraformResource } from "cdktf";
 import type { Construct, IConstruct } from "constructs";
-import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
+import type { IMesosCluster } from "../i-mesos-cluster";
 
 /** An IAM role for tasks and jobs: a `TaskRole`, or the result of `TaskRole.fromRoleArn`. */
 export interface ITaskRole extends IConstruct {

@@ -3,7 +3,7 @@ import { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { checkedProps } from "../../private/checked-props";
 import { type PropertyKinds, refuseUnknown, validateKinds } from "../../private/property-kinds";
-import type { IMesosCluster } from "../i-mesos-cluster";
+import type { IMesosCluster } from "../../task/i-mesos-cluster";
 import { requireOwnName } from "../../private/environments";
 import { withOwnNames } from "../../task/properties/environment-rules";
 import { TaskRegistry } from "../../deployment/task-registry";

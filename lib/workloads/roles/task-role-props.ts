@@ -1,5 +1,5 @@
 import type { TerraformProvider } from "cdktf";
-import type { IMesosCluster } from "../i-mesos-cluster";
+import type { IMesosCluster } from "../../task/i-mesos-cluster";
 import type { TaskRoleStatement } from "./policy-statement";
 
 /** Properties for `TaskRole`. */

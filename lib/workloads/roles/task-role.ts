@@ -12,7 +12,7 @@ import { checkedProps, checkedText } from "../../private/checked-props";
 import { terraformLiteral } from "../../private/terraform-literal";
 import { TaskRegistry } from "../../deployment/task-registry";
 import { Preparations, waitFor } from "../../deployment/preparations";
-import type { IMesosCluster } from "../i-mesos-cluster";
+import type { IMesosCluster } from "../../task/i-mesos-cluster";
 import type { ITaskRole } from "../../task/properties/i-task-role";
 import { ACCESS, type Grant, type GrantOptions, grantStatements } from "./grants";
 import { validateRoleArn, validateRoleProps, validateStatement } from "./iam-checks";

@@ -3,7 +3,7 @@ import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { TerraformStack, TerraformVariable, Testing } from "cdktf";
 
 import { HostCluster } from "../../../../lib/cluster/hosts/host-cluster";
-import type { IMesosCluster } from "../../../../lib/workloads/i-mesos-cluster";
+import type { IMesosCluster } from "../../../../lib/task/i-mesos-cluster";
 import { Volume } from "../../../../lib/cluster/volume";
 import { MesosJob } from "../../../../lib/workloads/jobs/mesos-job";
 import { MesosCluster } from "../../../../lib/cluster/aws/mesos-cluster";

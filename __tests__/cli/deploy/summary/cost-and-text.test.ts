@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { Configuration } from "../../../../lib/guard/configuration";
 import { costsIn } from "../../../../lib/guard/costs";
 import { usageOf } from "../../../../lib/guard/usage";
-import { LoadBalancer } from "../../../../lib/access/balancers/load-balancer";
+import { LoadBalancer } from "../../../../lib/cluster/balancers/load-balancer";
 import { summaryLines } from "../../../../cli/deploy/summary";
 import { changesOf } from "../../../../cli/deploy/summary/changes";
 import { costOf } from "../../../../cli/deploy/summary/cost";

@@ -4,9 +4,9 @@ import { VpcSecurityGroupEgressRule as EgressRule } from "@cdktf/provider-aws/li
 import { VpcSecurityGroupIngressRule as IngressRule } from "@cdktf/provider-aws/lib/vpc-security-group-ingress-rule";
 import type { TerraformStack } from "cdktf";
 
-import { LoadBalancer } from "../../../../lib/access/balancers/load-balancer";
+import { LoadBalancer } from "../../../../lib/cluster/balancers/load-balancer";
 import type { MesosCluster } from "../../../../lib/cluster/aws/mesos-cluster";
-import { NetworkLoadBalancer } from "../../../../lib/access/balancers/network-load-balancer";
+import { NetworkLoadBalancer } from "../../../../lib/cluster/balancers/network-load-balancer";
 import { NatGateways, Network } from "../../../../lib/network/network";
 import { appStacks } from "../../../support/app";
 import { importedCluster, testCluster, testNetwork, testStack } from "../../../support/stacks";

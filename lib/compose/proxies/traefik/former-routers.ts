@@ -1,6 +1,6 @@
 /** Reads the guards of Traefik's routers for services with routes of their own. */
 import type { Guards } from "../../../contracts/exposure";
-import { guardsOf } from "../../../task/exposure/ways";
+import { guardsOf } from "../../../access/exposure/ways";
 import { requestsFor, type ServiceRule, UNREAD } from "../former-rules";
 import { EVERYTHING, type Match } from "../matches";
 import type { Surroundings } from "../proxy-rule";

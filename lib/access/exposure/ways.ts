@@ -1,9 +1,9 @@
 /** Makes the table of exposure. */
 import type { Guards, Ingress, Requests, Way } from "../../contracts/exposure";
 import type { Forwarding } from "../../contracts/summary-format";
-import { forwardings } from "../properties/published-port";
-import { hostOf, pathOf, type TaskRoute } from "../properties/task-route";
-import type { TaskSettings } from "../properties/task-rules";
+import { forwardings } from "../../task/properties/published-port";
+import { hostOf, pathOf, type TaskRoute } from "../../task/properties/task-route";
+import type { TaskSettings } from "../../task/properties/task-rules";
 import type { RouteAccess } from "./ingress";
 
 /** A task that passes requests on to others, such as the nginx of a Compose file. */

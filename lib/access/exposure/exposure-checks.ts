@@ -1,7 +1,7 @@
 /** The checks of the synth that read the table of exposure. */
 import { visitorsOf, type Way } from "../../contracts/exposure";
 import { routeKey } from "../../contracts/router";
-import type { TaskRoute } from "../properties/task-route";
+import type { TaskRoute } from "../../task/properties/task-route";
 import { type Guard, type Guarded, isClosed, type Loss, lostGuards, type Rivalled } from "./bypasses";
 import type { RouteAccess } from "./ingress";
 import { type FormerRule, guardsOf, type OwnProxy, requestsOf, type Surroundings } from "./ways";

@@ -8,9 +8,9 @@ import { VpcSecurityGroupIngressRule as AwsIngressRule } from "@cdktf/provider-a
 import type { Construct } from "constructs";
 import { ownDependencies } from "../../private/own-dependencies";
 import { tags } from "../../private/tags";
-import { ingressFromCidrs } from "../firewall/firewall";
-import { warnOfManyRules } from "../firewall/inbound-rules";
-import type { MesosCluster } from "../../cluster/aws/mesos-cluster";
+import { ingressFromCidrs } from "../../access/firewall/firewall";
+import { warnOfManyRules } from "../../access/firewall/inbound-rules";
+import type { MesosCluster } from "../aws/mesos-cluster";
 
 /** Time between two health checks of an agent, and time limit for one, in seconds. */
 const [CHECK_INTERVAL_SEC, CHECK_TIMEOUT_SEC] = [10, 5];

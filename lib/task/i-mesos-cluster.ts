@@ -1,7 +1,7 @@
 import { type IConstruct } from "constructs";
 import type { MesosHost } from "../ssh/mesos-host";
-import type { Protection } from "../task/properties/protection-options";
-import type { AgentPool } from "../task/placement/agent-pool";
+import type { Protection } from "./properties/protection-options";
+import type { AgentPool } from "./placement/agent-pool";
 
 /** A Mesos cluster: a new one (`MesosCluster`, `HostCluster`), or the result of `MesosCluster.fromCluster`, `fromProject` or `fromAttributes`. */
 export interface IMesosCluster extends IConstruct {

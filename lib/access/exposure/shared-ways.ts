@@ -1,5 +1,5 @@
 import type { SharedWay } from "../../contracts/exposure";
-import { isWebPort } from "../properties/published-port";
+import { isWebPort } from "../../task/properties/published-port";
 import { hostPortIngress, type Opening, type RouteAccess } from "./ingress";
 
 /**

@@ -1,9 +1,9 @@
 import { TerraformStack } from "cdktf";
 import type { IConstruct } from "constructs";
 import type { SharedWay, Way } from "../../contracts/exposure";
-import type { RoutingContext } from "../definition/routing";
-import type { TaskSettings } from "../properties/task-rules";
-import type { Routers } from "../../access/routes/routers";
+import type { RoutingContext } from "../../task/definition/routing";
+import type { TaskSettings } from "../../task/properties/task-rules";
+import type { Routers } from "../routes/routers";
 import { bypassProblems, type Checked, rivalProblems, unnamedAudienceProblems } from "./exposure-checks";
 import {
   hostPortIngress,

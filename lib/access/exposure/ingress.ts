@@ -2,8 +2,8 @@
 import { Fn, Token } from "cdktf";
 import { EVERYONE, type Ingress, UNKNOWN_NETWORKS } from "../../contracts/exposure";
 import { ROUTER_PORTS } from "../../contracts/ports";
-import { isWebPort } from "../properties/published-port";
-import type { Routers } from "../../access/routes/routers";
+import { isWebPort } from "../../task/properties/published-port";
+import type { Routers } from "../routes/routers";
 
 /** A port of the agents that the program opens, apart from those of the routers. */
 export interface Opening extends Ingress {
