@@ -3,7 +3,7 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 import { ComposeMount, type ComposeServiceOptions } from "../../lib";
 import { withheldPaths } from "../../lib/compose/planning/bind-sources";
-import { commonSpec } from "../../lib/task/definition/render-spec";
+import { renderCommonSpec } from "../../lib/task/definition/render-spec";
 import { VolumeUpload } from "../../lib/task/volumes/uploads/volume-upload";
 import { composeProgram } from "../../cli/new-project/compose-program";
 import { inputsIn } from "../support/step-inputs";
@@ -19,7 +19,7 @@ function planned(yaml: string, files: Files = {}, options: ComposeServiceOptions
   return {
     spec,
     mounts: (name = "web") => [
-      ...(commonSpec(spec(name)).volumes ?? []).map(
+      ...(renderCommonSpec(spec(name)).volumes ?? []).map(
         (one) => `${one.path} ${one.subPath} ${one.isReadOnly ? "RO" : "RW"} ${one.fill ?? "once"}`,
       ),
       ...Object.keys(spec(name).files ?? {}),
@@ -101,7 +101,7 @@ describe("mounted code", () => {
   });
 
   it("takes from the image only the files that the build did not copy from this computer", () => {
-    const [mount] = commonSpec(planned(built(".:/app"), FILES).spec("web")).volumes ?? [];
+    const [mount] = renderCommonSpec(planned(built(".:/app"), FILES).spec("web")).volumes ?? [];
 
     expect(mount?.except).toEqual([".", ".dockerignore", "Dockerfile", "compose.yaml", "src"]);
   });

@@ -3,7 +3,7 @@ import type { TaskInfo } from "../../lib/contracts/definition-format";
 import { taskInfo as derived } from "../../machines/protocol/task-info";
 import { type TaskSpec, versionOf } from "../../lib/contracts/task-spec";
 import { type JobSpec, specOfJob } from "../../lib/workloads/jobs/job-spec";
-import { serviceSpec } from "../../lib/task/definition/render-spec";
+import { renderServiceSpec } from "../../lib/task/definition/render-spec";
 import type { TaskSettings } from "../../lib/task/properties/task-rules";
 import { sha256 } from "../../lib/contracts/hash";
 
@@ -15,7 +15,7 @@ export function infoOf(spec: TaskSpec, id = spec.name): TaskInfo {
 
 /** The TaskInfo of a service's replica. */
 export function taskInfo(task: TaskSettings, replica: string): TaskInfo {
-  return infoOf(serviceSpec(task), replica);
+  return infoOf(renderServiceSpec(task), replica);
 }
 
 /** The TaskInfo of a job. */

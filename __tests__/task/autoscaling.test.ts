@@ -1,7 +1,7 @@
 import { Testing, type TerraformStack } from "cdktf";
 import { Monitoring, MesosTask, type MesosTaskProps, SockShop, Volume } from "../../lib";
 import { TaskRegistry } from "../../lib/deployment/task-registry";
-import { serviceSpec } from "../../lib/task/definition/render-spec";
+import { renderServiceSpec } from "../../lib/task/definition/render-spec";
 import { shopOn } from "../support/shop-volumes";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 import { synthesized } from "../cli/deploy/summary/plans";
@@ -21,7 +21,7 @@ const textOf = (declare: (stack: TerraformStack) => unknown): string => JSON.str
 
 test("a task has the maximum as its replicas, and its policy is no part of its version", () => {
   const [scaled, fixed] = [{}, { autoscaling: undefined, replicas: 3 }].map(
-    (props) => TaskRegistry.of(web(testStack(), props)).specs.map((task) => serviceSpec(task))[0],
+    (props) => TaskRegistry.of(web(testStack(), props)).specs.map((task) => renderServiceSpec(task))[0],
   );
 
   expect(scaled).toEqual({

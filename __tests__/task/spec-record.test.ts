@@ -2,14 +2,14 @@ import { TerraformVariable } from "cdktf";
 
 import { HealthCheck, type MesosTaskProps } from "../../lib";
 import { markedSpec, specTriggers } from "../../lib/task/definition/spec-record";
-import { serviceSpec } from "../../lib/task/definition/render-spec";
+import { renderServiceSpec } from "../../lib/task/definition/render-spec";
 import { specIn, UNKNOWN } from "../../cli/deploy/summary/changes";
 import { testStack } from "../support/stacks";
 import { testTask } from "../support/task-spec";
 
 type Props = Partial<MesosTaskProps>;
 
-const specOf = (props: Props) => serviceSpec(testTask(props));
+const specOf = (props: Props) => renderServiceSpec(testTask(props));
 const triggersOf = (props: Props) => specTriggers(specOf(props), "cluster");
 const variable = () => new TerraformVariable(testStack(), "a", {}).stringValue;
 

@@ -13,7 +13,7 @@ import { withMounts } from "../task/definition/mount-info";
 import { markedSpec, withLazyTexts } from "../task/definition/spec-record";
 import { TASK_DOMAIN } from "../contracts/task-domain";
 import { routeSecrets } from "../task/definition/routing";
-import { serviceSpec } from "../task/definition/render-spec";
+import { renderServiceSpec } from "../task/definition/render-spec";
 import { addEnvironment, addSecret } from "../task/properties/added-variables";
 import type { TaskSecret } from "../task/properties/task-secret";
 import { warnOfLittleMemory } from "../task/properties/image-memory";
@@ -188,7 +188,7 @@ function completed(scope: Construct, props: MesosTaskProps): CompleteTask {
 function specOf(scope: Construct, task: CompleteTask): TaskSpec {
   const { followed, exposure } = TaskRegistry.of(task.cluster);
   const context = { ...exposure.routingFor(task.taskName), environments: othersBeside(scope) };
-  const spec = serviceSpec(followed.withVersions(scope, task), context);
+  const spec = renderServiceSpec(followed.withVersions(scope, task), context);
   return withSecretHashes(scope, task, spec);
 }
 

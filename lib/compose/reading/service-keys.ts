@@ -4,14 +4,14 @@ import { withDefaults } from "./defaults";
 import {
   anything,
   bytes,
-  carried,
+  supported,
   duration,
   flag,
-  idle,
+  ignored,
   integer,
   listOf,
   mappingOf,
-  missed,
+  ignoredWithWarning,
   mode,
   number,
   object,
@@ -72,10 +72,10 @@ const buildSecret = orText(
   needing(
     "source",
     object({
-      source: carried(text),
-      target: carried(text),
-      ...idle("uid gid", "Compose ignores it too; set it in RUN --mount", text),
-      ...idle("mode", "Compose ignores it too; set it in RUN --mount", mode),
+      source: supported(text),
+      target: supported(text),
+      ...ignored("uid gid", "Compose ignores it too; set it in RUN --mount", text),
+      ...ignored("mode", "Compose ignores it too; set it in RUN --mount", mode),
     }),
   ),
   (source) => ({ source }),
@@ -83,24 +83,30 @@ const buildSecret = orText(
 
 const build = orText(
   object({
-    context: carried(
+    context: supported(
       scalar("a folder", (value, reading) =>
         /^git@|:\/\//.test(value) ? value : resolvePath(value, reading),
       ),
     ),
-    dockerfile: carried(text),
-    dockerfile_inline: carried(text),
-    target: carried(text),
-    args: carried(variables),
-    secrets: carried(
+    dockerfile: supported(text),
+    dockerfile_inline: supported(text),
+    target: supported(text),
+    args: supported(variables),
+    secrets: supported(
       listOf(buildSecret, (entry) => memberText(entry, "target") || memberText(entry, "source")),
     ),
-    ...idle("cache_from cache_to no_cache no_cache_filter pull", "a deploy builds when a file has changed"),
-    ...idle(
+    ...ignored(
+      "cache_from cache_to no_cache no_cache_filter pull",
+      "a deploy builds when a file has changed",
+    ),
+    ...ignored(
       "labels tags platforms provenance sbom",
       "the image is only for the cluster, and for linux/amd64",
     ),
-    ...missed("network extra_hosts isolation shm_size ulimits", "the builder runs with its own defaults"),
+    ...ignoredWithWarning(
+      "network extra_hosts isolation shm_size ulimits",
+      "the builder runs with its own defaults",
+    ),
     ...refused(
       "additional_contexts ssh privileged entitlements",
       "a deploy cannot pass it to the builder; build and push the image yourself, and name it in image",
@@ -113,13 +119,13 @@ const port = needing(
   "target",
   havingDefaults(
     object({
-      target: carried(integer),
-      published: carried(text),
-      host_ip: carried(text),
-      protocol: carried(text),
-      mode: carried(text),
-      name: carried(text),
-      app_protocol: carried(text),
+      target: supported(integer),
+      published: supported(text),
+      host_ip: supported(text),
+      protocol: supported(text),
+      mode: supported(text),
+      name: supported(text),
+      app_protocol: supported(text),
     }),
     { mode: "ingress", protocol: "tcp" },
   ),
@@ -141,19 +147,19 @@ const ports = listOf(
 );
 
 const longMount = object({
-  type: carried(oneOf("volume", "bind", "tmpfs", "image", "npipe", "cluster")),
-  source: carried(text),
-  target: carried(scalar("a path", (value) => posix.normalize(value).replace(/(?<=.)\/$/, ""))),
-  read_only: carried(flag),
-  volume: carried(
+  type: supported(oneOf("volume", "bind", "tmpfs", "image", "npipe", "cluster")),
+  source: supported(text),
+  target: supported(scalar("a path", (value) => posix.normalize(value).replace(/(?<=.)\/$/, ""))),
+  read_only: supported(flag),
+  volume: supported(
     object({
-      subpath: carried(text),
-      nocopy: carried(flag),
-      ...idle("labels", "a folder in the volume has no labels"),
+      subpath: supported(text),
+      nocopy: supported(flag),
+      ...ignored("labels", "a folder in the volume has no labels"),
     }),
   ),
-  tmpfs: carried(object({ size: carried(bytes), mode: carried(mode) })),
-  ...idle("bind consistency image", "nothing of an agent is mounted"),
+  tmpfs: supported(object({ size: supported(bytes), mode: supported(mode) })),
+  ...ignored("bind consistency image", "nothing of an agent is mounted"),
 });
 
 const mount = orText(
@@ -180,11 +186,11 @@ const mount = orText(
 /** The secrets or configs of a service. */
 function grants(folder: string): Shape {
   const long = object({
-    source: carried(text),
-    target: carried(text),
-    uid: carried(text),
-    gid: carried(text),
-    mode: carried(mode),
+    source: supported(text),
+    target: supported(text),
+    uid: supported(text),
+    gid: supported(text),
+    mode: supported(mode),
   });
   return listOf(
     orText(needing("source", long), (source) => ({ source })),
@@ -194,36 +200,36 @@ function grants(folder: string): Shape {
 
 /** An override may have only some of its keys. */
 const dependency = object({
-  condition: carried(oneOf("service_started", "service_healthy", "service_completed_successfully")),
-  required: carried(flag),
-  restart: carried(flag, "`restartWith`"),
+  condition: supported(oneOf("service_started", "service_healthy", "service_completed_successfully")),
+  required: supported(flag),
+  restart: supported(flag, "`restartWith`"),
 });
 
 const healthcheck = object({
-  test: carried(healthTest),
-  disable: carried(flag),
-  retries: carried(integer),
-  interval: carried(duration),
-  timeout: carried(duration),
-  start_period: carried(duration),
-  ...idle("start_interval", "checks are at most 10 seconds apart anyway", duration),
+  test: supported(healthTest),
+  disable: supported(flag),
+  retries: supported(integer),
+  interval: supported(duration),
+  timeout: supported(duration),
+  start_period: supported(duration),
+  ...ignored("start_interval", "checks are at most 10 seconds apart anyway", duration),
 });
 
 const CPUS = "[a limit on its CPUs](compose.md#restrictions)";
 const PROCESSES = "[a limit on its processes and threads](compose.md#restrictions)";
 
 const resources = object({
-  limits: carried(
+  limits: supported(
     object({
-      memory: carried(bytes, "`memoryLimitMiB`"),
-      cpus: carried(number, CPUS),
-      pids: carried(number, PROCESSES),
+      memory: supported(bytes, "`memoryLimitMiB`"),
+      cpus: supported(number, CPUS),
+      pids: supported(number, PROCESSES),
     }),
   ),
-  reservations: carried(
+  reservations: supported(
     object({
-      memory: carried(bytes, "`memoryMiB`"),
-      cpus: carried(number, "`cpus`"),
+      memory: supported(bytes, "`memoryMiB`"),
+      cpus: supported(number, "`cpus`"),
       ...refused(
         "devices generic_resources",
         "tasks get no devices or GPUs; remove it, or run this service elsewhere",
@@ -233,44 +239,47 @@ const resources = object({
 });
 
 const placement = object({
-  constraints: carried(texts, "[only those that every agent meets](compose.md#restrictions)"),
-  max_replicas_per_node: carried(integer, "1 sets `spread` for several replicas"),
-  ...idle("preferences", "use the properties agentGroup and spread"),
+  constraints: supported(texts, "[only those that every agent meets](compose.md#restrictions)"),
+  max_replicas_per_node: supported(integer, "1 sets `spread` for several replicas"),
+  ...ignored("preferences", "use the properties agentGroup and spread"),
 });
 
 const deploy = object({
-  replicas: carried(integer, "`replicas`"),
-  mode: carried(
+  replicas: supported(integer, "`replicas`"),
+  mode: supported(
     oneOf("replicated", "global", "replicated-job", "global-job"),
     "`replicated-job` is a job; `global` is one replica",
   ),
-  resources: carried(resources),
-  update_config: carried(
+  resources: supported(resources),
+  update_config: supported(
     object({
-      order: carried(oneOf("start-first", "stop-first"), "`updateStrategy`"),
-      ...idle(
+      order: supported(oneOf("start-first", "stop-first"), "`updateStrategy`"),
+      ...ignored(
         "parallelism delay failure_action monitor max_failure_ratio",
         "an update changes one replica after another, and is undone if it fails",
       ),
     }),
   ),
-  ...idle("rollback_config", "an update changes one replica after another, and is undone if it fails"),
-  restart_policy: carried(anything, "overrides `restart`"),
-  placement: carried(placement),
-  endpoint_mode: carried(text, "`dnsrr` sets `fixedAddress` to false"),
-  labels: carried(labels, ROUTES),
+  ...ignored("rollback_config", "an update changes one replica after another, and is undone if it fails"),
+  restart_policy: supported(anything, "overrides `restart`"),
+  placement: supported(placement),
+  endpoint_mode: supported(text, "`dnsrr` sets `fixedAddress` to false"),
+  labels: supported(labels, ROUTES),
 });
 
 const network = object({
-  aliases: carried(texts, "`aliases`"),
+  aliases: supported(texts, "`aliases`"),
   ...refused(
     "ipv4_address ipv6_address link_local_ips",
     "a task gets another address at each start; remove it, and use the service's name",
   ),
-  ...idle("interface_name mac_address driver_opts priority gw_priority", "a task has one network interface"),
+  ...ignored(
+    "interface_name mac_address driver_opts priority gw_priority",
+    "a task has one network interface",
+  ),
 });
 
-const limits = object({ soft: carried(integer), hard: carried(integer) });
+const limits = object({ soft: supported(integer), hard: supported(integer) });
 
 /** A number stays one until all files are merged, because a mapping replaces it as a whole. */
 const ulimit: Shape = {
@@ -280,7 +289,7 @@ const ulimit: Shape = {
 
 const longEnvFile = needing(
   "path",
-  object({ path: carried(path), required: carried(flag), format: carried(oneOf("raw")) }),
+  object({ path: supported(path), required: supported(flag), format: supported(oneOf("raw")) }),
 );
 
 /** To Compose, `a.env` and `./a.env` are two entries, so the later one is read again. */
@@ -304,97 +313,97 @@ const HOST = "a task gets nothing of its agent; remove it, or run this service e
 
 /** The shape of a service. */
 export const SERVICE: Shape = object({
-  image: carried(text, "`image`"),
-  build: carried(
+  image: supported(text, "`image`"),
+  build: supported(
     build,
     "an [image from a folder](../images.md), with `context`, `dockerfile`, `dockerfile_inline`, `target`, `args` and [`secrets`](../images.md#secrets-for-a-build)",
   ),
-  pull_policy: carried(anything, "[the choice between `image` and `build`](compose.md#images)"),
-  command: carried(command, "`args`"),
-  entrypoint: carried(command, "`command`"),
-  environment: carried(variables, "`environment` and [`secrets`](../compose.md#secrets)"),
-  env_file: carried(
+  pull_policy: supported(anything, "[the choice between `image` and `build`](compose.md#images)"),
+  command: supported(command, "`args`"),
+  entrypoint: supported(command, "`command`"),
+  environment: supported(variables, "`environment` and [`secrets`](../compose.md#secrets)"),
+  env_file: supported(
     oneOrMore(listOf(envFile, (entry) => `${memberText(entry, "path")} ${memberText(entry, "spelling")}`)),
     "[`secrets`](../compose.md#secrets)",
   ),
-  secrets: carried(grants("/run/secrets"), "secret `files`"),
-  configs: carried(grants("/"), "`files`"),
-  volumes: carried(
+  secrets: supported(grants("/run/secrets"), "secret `files`"),
+  configs: supported(grants("/"), "`files`"),
+  volumes: supported(
     listOf(mount, (entry) => memberText(entry, "target")),
     "[`volumes`, `files` or `tmpfs`](../compose.md#data-and-files)",
   ),
-  volumes_from: carried(texts, "the other service's mounts"),
-  tmpfs: carried(oneOrMore(listOf(text, ({ value }) => String(value).replace(/=.*/s, ""))), "`tmpfs`"),
-  shm_size: carried(bytes, "`sharedMemoryMiB`"),
-  read_only: carried(flag, "`readOnlyRoot`"),
-  ports: carried(ports, "`ports`, and [with `portCidrs`](compose-ports.md) also `publishedPorts`"),
-  expose: carried(texts, "`ports`, which [opens nothing](../compose.md#ports)"),
-  depends_on: carried(
+  volumes_from: supported(texts, "the other service's mounts"),
+  tmpfs: supported(oneOrMore(listOf(text, ({ value }) => String(value).replace(/=.*/s, ""))), "`tmpfs`"),
+  shm_size: supported(bytes, "`sharedMemoryMiB`"),
+  read_only: supported(flag, "`readOnlyRoot`"),
+  ports: supported(ports, "`ports`, and [with `portCidrs`](compose-ports.md) also `publishedPorts`"),
+  expose: supported(texts, "`ports`, which [opens nothing](../compose.md#ports)"),
+  depends_on: supported(
     orList(mappingOf(dependency), (name) => [name, { condition: "service_started", required: true }]),
     "[the order of a deploy](../compose.md#order-health-and-jobs)",
   ),
-  links: carried(texts, "that order, `restartWith` and `aliases`"),
-  healthcheck: carried(healthcheck, "[`healthCheck`](../compose.md#order-health-and-jobs)"),
-  restart: carried(text, "`mayComplete`, unless it is `always` or `unless-stopped`; the `tries` of a job"),
-  networks: carried(
+  links: supported(texts, "that order, `restartWith` and `aliases`"),
+  healthcheck: supported(healthcheck, "[`healthCheck`](../compose.md#order-health-and-jobs)"),
+  restart: supported(text, "`mayComplete`, unless it is `always` or `unless-stopped`; the `tries` of a job"),
+  networks: supported(
     orList(mappingOf(network), (name) => [name, {}]),
     "[`networks`](../isolation.md), `aliases`",
   ),
-  network_mode: carried(text, "only `bridge` and `default`"),
-  container_name: carried(text, "`aliases`"),
-  hostname: carried(text, "`localHostName` and `aliases`"),
-  extra_hosts: carried(hosts, "`extraHosts`, without `host-gateway`"),
-  user: carried(text, "`user`"),
-  working_dir: carried(text, "`workingDirectory`"),
-  stop_signal: carried(text, "`stopSignal`"),
-  stop_grace_period: carried(duration, "`killGraceSec`"),
-  ulimits: carried(mappingOf(ulimit), "`ulimits`"),
-  cap_add: carried(texts, "`capabilities`; those that reach the agent are refused"),
-  cap_drop: carried(texts, "`capabilities`; those that reach the agent are refused"),
-  security_opt: carried(
+  network_mode: supported(text, "only `bridge` and `default`"),
+  container_name: supported(text, "`aliases`"),
+  hostname: supported(text, "`localHostName` and `aliases`"),
+  extra_hosts: supported(hosts, "`extraHosts`, without `host-gateway`"),
+  user: supported(text, "`user`"),
+  working_dir: supported(text, "`workingDirectory`"),
+  stop_signal: supported(text, "`stopSignal`"),
+  stop_grace_period: supported(duration, "`killGraceSec`"),
+  ulimits: supported(mappingOf(ulimit), "`ulimits`"),
+  cap_add: supported(texts, "`capabilities`; those that reach the agent are refused"),
+  cap_drop: supported(texts, "`capabilities`; those that reach the agent are refused"),
+  security_opt: supported(
     texts,
     "`no-new-privileges` always holds; `seccomp=unconfined` turns [the filter](containers.md#system-calls) off; profiles are refused",
   ),
-  init: carried(flag, "chooses [process 1](containers.md#process-1)"),
-  mem_limit: carried(bytes, "`memoryLimitMiB`"),
-  mem_reservation: carried(bytes, "`memoryMiB`"),
-  cpus: carried(number, CPUS),
-  cpu_quota: carried(number, CPUS),
-  cpu_period: carried(number, CPUS),
-  pids_limit: carried(number, PROCESSES),
-  scale: carried(integer, "`replicas`"),
-  deploy: carried(deploy),
-  platform: carried(text, "only `linux/amd64`"),
-  profiles: carried(texts, "read as by Compose"),
-  extends: carried(
-    orText(needing("service", object({ service: carried(text), file: carried(path) })), (service) => ({
+  init: supported(flag, "chooses [process 1](containers.md#process-1)"),
+  mem_limit: supported(bytes, "`memoryLimitMiB`"),
+  mem_reservation: supported(bytes, "`memoryMiB`"),
+  cpus: supported(number, CPUS),
+  cpu_quota: supported(number, CPUS),
+  cpu_period: supported(number, CPUS),
+  pids_limit: supported(number, PROCESSES),
+  scale: supported(integer, "`replicas`"),
+  deploy: supported(deploy),
+  platform: supported(text, "only `linux/amd64`"),
+  profiles: supported(texts, "read as by Compose"),
+  extends: supported(
+    orText(needing("service", object({ service: supported(text), file: supported(path) })), (service) => ({
       service,
     })),
     "read as by Compose",
   ),
-  labels: carried(labels, ROUTES),
-  label_file: carried(labelFiles, ROUTES),
-  ...idle("annotations", "no tool reads them"),
-  logging: carried(anything, "`driver: none` drops the output; other settings have no effect"),
-  ...idle("attach", STORED_OUTPUT),
-  ...idle("tty stdin_open", "a task has no terminal, so a shell that waits for input ends at once", flag),
-  ...idle("develop", "it is for development"),
-  ...idle("pull_refresh_after", "a tag stays at its digest until you run cdktf-mesos deploy --pull"),
-  ...idle("cpu_shares blkio_config", "tasks share CPUs by their reservations, and disks equally"),
-  ...idle(
+  labels: supported(labels, ROUTES),
+  label_file: supported(labelFiles, ROUTES),
+  ...ignored("annotations", "no tool reads them"),
+  logging: supported(anything, "`driver: none` drops the output; other settings have no effect"),
+  ...ignored("attach", STORED_OUTPUT),
+  ...ignored("tty stdin_open", "a task has no terminal, so a shell that waits for input ends at once", flag),
+  ...ignored("develop", "it is for development"),
+  ...ignored("pull_refresh_after", "a tag stays at its digest until you run cdktf-mesos deploy --pull"),
+  ...ignored("cpu_shares blkio_config", "tasks share CPUs by their reservations, and disks equally"),
+  ...ignored(
     "cpu_count cpu_percent cpu_rt_period cpu_rt_runtime",
     "it is for Windows, or for real-time scheduling",
   ),
-  ...idle(
+  ...ignored(
     "mem_swappiness memswap_limit oom_kill_disable oom_score_adj",
     "tasks do not swap, and the agent decides about those that use too much memory",
   ),
-  ...idle("mac_address domainname isolation", "Mesos sets it"),
-  ...missed("dns dns_opt dns_search", "tasks ask the cluster's DNS"),
-  ...missed("sysctls", "a task has the kernel's defaults", labels),
-  ...missed("group_add", "a task has only the groups of its user; write user: NAME:GROUP"),
-  ...missed("external_links", "reach another task by its hostName"),
-  ...missed("ipc userns_mode cgroup uts", "each task has namespaces of its own"),
+  ...ignored("mac_address domainname isolation", "Mesos sets it"),
+  ...ignoredWithWarning("dns dns_opt dns_search", "tasks ask the cluster's DNS"),
+  ...ignoredWithWarning("sysctls", "a task has the kernel's defaults", labels),
+  ...ignoredWithWarning("group_add", "a task has only the groups of its user; write user: NAME:GROUP"),
+  ...ignoredWithWarning("external_links", "reach another task by its hostName"),
+  ...ignoredWithWarning("ipc userns_mode cgroup uts", "each task has namespaces of its own"),
   ...refused(
     "cpuset storage_opt cgroup_parent",
     "such a limit cannot be enforced here; remove it, and use cpus and mem_limit",

@@ -236,17 +236,17 @@ export function orList(long: Shape, split: (text: string, entry: Tree) => readon
 }
 
 /** A key that is carried out. A key without a text is a part of another one, and has no row of its own in the manual. */
-export function carried(shape: Shape, text = ""): Key {
+export function supported(shape: Shape, text = ""): Key {
   return { shape, text };
 }
 
 /** Keys that do nothing here, and why. */
-export function idle(names: string, text: string, shape = anything): Keys {
+export function ignored(names: string, text: string, shape = anything): Keys {
   return withSameFate(names, { shape, level: "no effect", text });
 }
 
 /** Keys that do nothing here, although a service may need them. */
-export function missed(names: string, text: string, shape = anything): Keys {
+export function ignoredWithWarning(names: string, text: string, shape = anything): Keys {
   return withSameFate(names, { shape, level: "warning", text: `has no effect: ${text}` });
 }
 

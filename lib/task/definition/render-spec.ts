@@ -27,9 +27,9 @@ export interface VolumeWithTraits extends TaskVolume {
 }
 
 /** The spec of a service. */
-export function serviceSpec(task: TaskSettings, context?: RoutingContext): TaskSpec {
+export function renderServiceSpec(task: TaskSettings, context?: RoutingContext): TaskSpec {
   return {
-    ...commonSpec(task),
+    ...renderCommonSpec(task),
     updateStrategy: task.updateStrategy === UpdateStrategy.STOP_FIRST ? "STOP_FIRST" : "START_FIRST",
     replicas: task.replicas,
     autoscaling: task.autoscaling && loadPolicyOf(task.autoscaling),
@@ -38,7 +38,7 @@ export function serviceSpec(task: TaskSettings, context?: RoutingContext): TaskS
 }
 
 /** The part that services and jobs have in common. The order of variables, secrets and labels does not change it. */
-export function commonSpec(task: TaskSettings): TaskVersion {
+export function renderCommonSpec(task: TaskSettings): TaskVersion {
   const { memoryMiB, memoryLimitMiB = memoryMiB } = task;
   const secrets = Object.entries(task.secrets).map(([name, secret]) => [name, sourceOf(secret)] as const);
   return {

@@ -2,7 +2,7 @@ import type { Construct } from "constructs";
 import type { TaskSpec } from "../../contracts/task-spec";
 import { PropertyError } from "../../errors";
 import { type PropertyKinds, validateKinds } from "../../private/property-kinds";
-import { commonSpec } from "../../task/definition/render-spec";
+import { renderCommonSpec } from "../../task/definition/render-spec";
 import { withMounts } from "../../task/definition/mount-info";
 import { wholeNumber } from "../../task/properties/number-checks";
 import { type CompleteTask, DEFAULT_START_TIMEOUT_SEC } from "../../task/properties/task-rules";
@@ -67,5 +67,5 @@ export function jobSpec(
 /** The spec of a job. */
 export function specOfJob({ task, tries, timeLimitSec, timeZone = "UTC", schedule }: JobSpec): TaskSpec {
   const { startTimeoutSec } = task;
-  return { ...commonSpec(task), job: { tries, timeLimitSec, startTimeoutSec, timeZone, schedule } };
+  return { ...renderCommonSpec(task), job: { tries, timeLimitSec, startTimeoutSec, timeZone, schedule } };
 }

@@ -1,7 +1,7 @@
 import { resourcesOf } from "../../../../cli/deploy/summary/changes";
 import { writeScale } from "../../../../machines/launcher/model/scale";
 import { MesosTask } from "../../../../lib/workloads/mesos-task";
-import { serviceSpec } from "../../../../lib/task/definition/render-spec";
+import { renderServiceSpec } from "../../../../lib/task/definition/render-spec";
 import type { MesosTaskProps } from "../../../../lib/task/properties/mesos-task-props";
 import { scaledByHand } from "../../../../cli/deploy/summary/scales";
 import { importedCluster } from "../../../support/stacks";
@@ -34,7 +34,7 @@ async function withThree(props: Props) {
       replicas: 1,
       at: 0,
       declared: autoscaling.maxReplicas,
-      policy: serviceSpec(testTask(props)).autoscaling,
+      policy: renderServiceSpec(testTask(props)).autoscaling,
     });
   await master.request("scale", { numbers: { web: 3 }, time: 1800000000 });
   return { template, answers: await master.answers() };
