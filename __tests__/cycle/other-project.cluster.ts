@@ -109,7 +109,12 @@ describeTerraform("a project that uses the cluster of another", () => {
   it("removes its tasks at a destroy after its state was lost", async () => {
     await inApi("rm terraform.api.tfstate*");
 
-    expect(await inApi("npx cdktf-mesos destroy --auto-approve")).toMatch(/remove +service api/);
+    expect(await inApi("! npx cdktf-mesos destroy --auto-approve 2>&1")).toContain(
+      "destroy api --force-state",
+    );
+    expect(await inApi("npx cdktf-mesos destroy --auto-approve --force-state")).toMatch(
+      /remove +service api/,
+    );
     expect(await run("npx cdktf-mesos ssh master-1 -- sudo ls /opt/cdktf-mesos/launcher/owners")).toBe("web");
     await inApi(DEPLOY);
   });

@@ -27,8 +27,8 @@ export function isNamesake({ stack, project }: Owner, claim: Omit<Owner, "id">):
 
 /**
  * The ids of all states that a stack has had on a cluster. A copied project has the same `projectId`, and may have a stack of the same
- * name, so a state counts only if it also has a task that the stack declares. An importer's copy may have such a task too. So an importer
- * has lost a state only if it has none now, and declares exactly that state's tasks.
+ * name, so a state counts only if it also has a task that the stack declares. An importer's copy may have taken over any of its tasks,
+ * or all. So an importer has only its present state.
  *
  * @param claims with the names of their tasks
  */
@@ -37,11 +37,8 @@ export function statesOf(
   claims: readonly (readonly [name: string, claim: Owner])[],
   declared: readonly string[],
 ): Set<string> {
-  const namesakes = claims.filter(([, one]) => isNamesake(owner, one));
-  const lost = [...Map.groupBy(namesakes, ([, { id }]) => id)].flatMap(([id, own]) => {
-    const common = own.filter(([name]) => declared.includes(name)).length;
-    const isSame = owner.id === "" && common === own.length && common === declared.length;
-    return (owner.isImporter ? isSame : common > 0) ? id : [];
-  });
-  return new Set([owner.id, ...lost].filter(Boolean));
+  const lost = claims.filter(
+    ([name, one]) => !owner.isImporter && isNamesake(owner, one) && declared.includes(name),
+  );
+  return new Set([owner.id, ...lost.map(([, { id }]) => id)].filter(Boolean));
 }

@@ -80,15 +80,20 @@ describe("a stack of a program that only imports the cluster", () => {
     stack({ owner: { ...owner(id), isImporter: true }, declared });
   const claims = { tasks: [task("web"), task("worker")], volumes: [volume("data")] };
 
-  it("has lost the state that has exactly its tasks", () => {
-    expect(leftoversToDestroy(importer(["web", "worker"]), claims, false)).toMatchObject(claims);
-  });
+  it.each([[["web"]], [["web", "worker"]], [["web", "worker", "mail"]]])(
+    "needs consent to destroy it with %j",
+    (declared) => {
+      expect(() => leftoversToDestroy(importer(declared), claims, false)).toThrow(
+        /runs web, worker\..*destroy pr-5 --force-state$/,
+      );
+      expect(leftoversToDestroy(importer(declared), claims, true)).toMatchObject(claims);
+    },
+  );
 
-  it.each([[["web"]], [["web", "worker", "mail"]]])("needs consent to destroy it with %j", (declared) => {
-    expect(() => leftoversToDestroy(importer(declared), claims, false)).toThrow(
-      /runs web, worker\..*destroy pr-5 --force-state$/,
-    );
-    expect(leftoversToDestroy(importer(declared), claims, true)).toMatchObject(claims);
+  it("leaves the volumes of a copy that has no tasks yet", () => {
+    const left = leftoversToDestroy(importer(["web", "worker"], "1"), claims, false);
+
+    expect(left).toMatchObject({ tasks: claims.tasks, volumes: [] });
   });
 
   it("takes nothing from a copy, which may have taken over all its tasks", () => {

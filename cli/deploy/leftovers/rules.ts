@@ -19,7 +19,7 @@ export interface Claims {
 export interface Leftovers extends Claims {
   /** The stack, with the id of each of its states that has one of these tasks. */
   readonly owners: readonly Owner[];
-  /** The tasks of a stack with the same name and project, but with other tasks. It may be that of a copied project. */
+  /** The tasks of a stack with the same name and project that may be that of a copied project. */
   readonly doubtful: readonly string[];
 }
 
@@ -69,8 +69,8 @@ export function leftoversOf(stack: Belongings, claims: Claims, stays = false): L
   const doubtful = claims.tasks.flatMap(([name, one]) =>
     isNamesake(owner, one) && !states.has(one.id) ? name : [],
   );
-  // Without tasks, nothing tells an importer's volumes from those of its copy.
-  const hasVolumes = doubtful.length === 0 && (!owner.isImporter || own.length > 0);
+  // Nothing tells an importer's volumes from those of its copy.
+  const hasVolumes = doubtful.length === 0 && !owner.isImporter;
   return {
     doubtful,
     owners: [...new Set(own.map(([, { id }]) => id))].map((id) => ({ ...owner, id })),
@@ -97,8 +97,8 @@ export function leftoversToDestroy(stack: Belongings, claims: Claims, isForced: 
   if (!left.doubtful.some((name) => declared.includes(name))) return left;
   throw new Error(
     `${owner.stack} has no state here, but a stack of that name runs ${printable([...new Set(left.doubtful)].join(", "))}. ` +
-      "This program declares other tasks, so that stack may belong to a copy of the project. " +
-      `If it is this stack, run: npx ${COMMAND} destroy ${owner.stack} --force-state`,
+      "It may belong to a copy of the project, so nothing was removed. " +
+      `If it is this stack, whose state was lost, run: npx ${COMMAND} destroy ${owner.stack} --force-state`,
   );
 }
 
