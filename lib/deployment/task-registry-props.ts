@@ -67,6 +67,8 @@ export interface TaskRegistryProps extends SharedCluster {
   readonly routers?: Routers;
   /** Gives this stack's outbound rules, if the agents' security group is known. */
   readonly outbound?: () => Outbound;
+  /** Whether the cluster is a plain Mesos although the program does not set `plainMesos`. */
+  readonly isPlainByDefault?: boolean;
   /** Set for hosts with `firewall: false`. */
   readonly lacksFirewall?: boolean;
   /** Set for hosts of your own. */

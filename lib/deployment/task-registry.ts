@@ -50,6 +50,8 @@ export class TaskRegistry extends Construct implements ClusterRegistry {
   public readonly repair: string;
   /** Whether this library has not set up the cluster, so that its agents have none of our programs. */
   public readonly isPlainMesos: boolean;
+  /** Whether that follows only from `Protection.OFF`. */
+  public readonly isPlainByDefault: boolean;
   /** Protection of tasks that set none. */
   public readonly protection: Protection;
   /** The `fixedAddress` of tasks that set none. */
@@ -101,6 +103,7 @@ export class TaskRegistry extends Construct implements ClusterRegistry {
     const { directory = "/opt/cdktf-mesos", repair = "", forget = false } = options;
     validateLauncherOptions(this, options);
     this.isPlainMesos = isPlainMesos;
+    this.isPlainByDefault = props.isPlainByDefault ?? false;
     this.protection = options.protection ?? (isPlainMesos ? Protection.OFF : Protection.ENFORCE);
     this.fixedAddresses = options.fixedAddresses ?? !isPlainMesos;
     this.ssh = props.ssh;

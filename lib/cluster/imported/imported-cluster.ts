@@ -158,13 +158,15 @@ export class ImportedCluster extends Construct implements IMesosCluster {
     validateLogins(this, { masters: hosts }, ssh);
     const privateKey = checkPrivateKey(this, ssh.privateKeyFile, otherKeyFiles(ssh), attributes.dependsOn);
     const volumes = createVolumes(this, { ...attributes, ssh }, privateKey, launcher?.volumeAgents);
+    const isPlainByDefault = attributes.plainMesos === undefined && attributes.protection === Protection.OFF;
     this._registry = new TaskRegistry(this, "Launcher", {
       clusterName: this.clusterName,
       hosts,
       ssh,
       masterUrl: attributes.masterUrl,
       options: attributes,
-      isPlainMesos: isPlainMesos(attributes),
+      isPlainMesos: attributes.plainMesos ?? isPlainByDefault,
+      isPlainByDefault,
       // services stop before their volumes are removed
       reach: volumes ? [volumes.removal] : [],
       agents: { count: agentCount, resources: agentResources, hasMasters: attributes.mastersRunTasks },
@@ -228,10 +230,6 @@ function agentsOutput(volumes: Volumes): unknown {
   return Lazy.anyValue({
     produce: () => (volumes.isEmpty ? [] : volumes.agents.all.map(({ host }) => machineOutput(host))),
   });
-}
-
-function isPlainMesos({ plainMesos, protection }: MesosClusterAttributes): boolean {
-  return plainMesos ?? protection === Protection.OFF;
 }
 
 /** Host keys are recorded by a machine's id, so hosts that share one get their name in front of it. */
