@@ -72,7 +72,7 @@ export interface Service {
   readonly cpu_quota?: number;
   readonly cpu_period?: number;
   readonly pids_limit?: number;
-  /** The shapes of these four are not checked. */
+  /** The shapes of these three are not checked. */
   readonly sysctls?: unknown;
   readonly blkio_config?: unknown;
   readonly dns?: unknown;

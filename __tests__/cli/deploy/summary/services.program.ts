@@ -133,13 +133,13 @@ test("a service starts again after its only master", () => {
   expect(summaryOf(planOf(on("i-1"), both)).services).toMatchObject([{ hasDowntime: true }]);
 });
 
-test("a service restarts if its state has no spec, as in an earlier format", () => {
+test("a service may restart if its state has no spec, as in an earlier format", () => {
   const old = structuredClone(WEB);
   for (const block of Object.values(old.resource?.null_resource ?? {})) {
     const { spec, ...others } = block.triggers as Record<string, string>;
     if (spec !== undefined) Object.assign(block, { triggers: { ...others, definition: "0123" } });
   }
-  expect(summaryOf(planOf(old, WEB)).services).toMatchObject([{ name: "web", action: "restart" }]);
+  expect(summaryOf(planOf(old, WEB)).services).toMatchObject([{ name: "web", action: "may-restart" }]);
   expect(services(old, undefined)).toEqual(["stop web"]);
 });
 
