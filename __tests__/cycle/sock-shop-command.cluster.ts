@@ -494,7 +494,7 @@ describe("the command sock-shop", () => {
       status: 2,
       stdout: "",
       stderr:
-        "sock-shop: NODE must be one of master-1, master-2, agent-1, agent-2 or one of their addresses, " +
+        "sock-shop: MACHINE must be one of master-1, master-2, agent-1, agent-2 or one of their addresses, " +
         'got "agent-3"\n',
     });
   });

@@ -34,7 +34,7 @@ ${CLUSTER_HELP}`;
 
 export const command: Command = new Command("replace")
   .description("Replace a machine on AWS, also a lost one. Its volumes go to the new machine.")
-  .argument("<node...>", "agent-1, agent-big-1 or master-2; several are replaced at the same time")
+  .argument("<machine...>", "agent-1, agent-big-1 or master-2; several are replaced at the same time")
   .option("--accept", "also if folder volumes cannot be copied and start empty, or if it is the only master")
   .addOption(withEditsOption())
   .addOption(skipSynthOption())
@@ -94,5 +94,5 @@ export function machineNamed(template: Template, node: string, only?: string): N
     throw new Error("replace needs machines on AWS, and the stack has none");
   if (found !== undefined && others.length === 0) return found;
   const known = machines.map((one) => (found === undefined ? one.name : one.tag));
-  throw new Error(`NODE must be one of ${known.join(", ")}, got ${JSON.stringify(node)}`);
+  throw new Error(`MACHINE must be one of ${known.join(", ")}, got ${JSON.stringify(node)}`);
 }

@@ -17,7 +17,7 @@ Exit codes:
 
 export const command: Command = new Command("ssh")
   .description("Open a shell on a node, or run a command there.")
-  .argument("<node>", "its name, such as master-1 or agent-2, or its address")
+  .argument("<machine>", "its name, such as master-1 or agent-2, or its address")
   .argument("[command...]", "put -- before a command with options")
   .addHelpText("after", HELP)
   .action(async (node: string, args: string[]) => {

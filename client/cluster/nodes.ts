@@ -22,7 +22,7 @@ export async function hostOf(cluster: DeployedCluster, node: string): Promise<st
   if (host !== undefined) return host;
   const names = allHosts(cluster).map((one) => machineName(cluster, one));
   throw new Error(
-    `NODE must be one of ${names.join(", ")} or one of their addresses, got ${JSON.stringify(node)}`,
+    `MACHINE must be one of ${names.join(", ")} or one of their addresses, got ${JSON.stringify(node)}`,
   );
 }
 

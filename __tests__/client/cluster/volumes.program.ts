@@ -86,7 +86,7 @@ it("replace finds a machine by the end of its name", () => {
   const find = (node: string) => machineNamed({ resource: { aws_instance } }, node).address;
 
   expect(["agent-big-1", "y-agent-1"].map(find)).toEqual(["aws_instance.b", "aws_instance.c"]);
-  expect(() => find("agent-1")).toThrow("NODE must be one of x-agent-1, x-agent-big-1, y-agent-1");
+  expect(() => find("agent-1")).toThrow("MACHINE must be one of x-agent-1, x-agent-big-1, y-agent-1");
   expect(() => find("big-1")).toThrow('got "big-1"');
 });
 

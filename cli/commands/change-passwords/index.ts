@@ -25,7 +25,7 @@ Exit codes:
 export const command: Command = phasedCommand("change-passwords")
   .description("Change the passwords of Mesos, ZooKeeper, Weave and the routers.")
   .option("--keep-secret", "create no secret; send the one that a deploy would use")
-  .option("--skip <node>", "leave out a machine that is down; may be given several times", collect)
+  .option("--skip <machine>", "leave out a machine that is down; may be given several times", collect)
   .addHelpText("after", HELP)
   .action(
     applying(() => (require("./change-passwords") as typeof import("./change-passwords")).changePasswords),

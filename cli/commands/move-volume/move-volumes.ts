@@ -95,7 +95,7 @@ async function lostFolders(
   const areAllLost = silent.length === runs.length && moves.every(({ way }) => way === "copy");
   if (startEmpty && areAllLost) return moves.map(({ from }) => from.name);
   const fix = moves.some(({ from }) => from.machine !== undefined)
-    ? `undo the edit, and first run: npx ${COMMAND} replace NODE`
+    ? `undo the edit, and first run: npx ${COMMAND} replace MACHINE`
     : `restore its volumes on their new agent: npx ${COMMAND} recover`;
   throw new Error(
     `${silent.map(({ host, stderr }) => `${machineName(cluster, host)} does not answer (${stderr})`).join(", ")}. If it is lost, ${fix}`,

@@ -69,7 +69,7 @@ export function chooseHostCluster(
     );
   if (!resourcesOf(own.template).some((one) => one.cluster === own.name && isHostRemoval(one)))
     throw new Error(
-      `recover works only on hosts of your own, and ${own.name} is on AWS. For a lost machine, run: npx ${COMMAND} replace NODE. ` +
+      `recover works only on hosts of your own, and ${own.name} is on AWS. For a lost machine, run: npx ${COMMAND} replace MACHINE. ` +
         'For a lost cluster, see "Restore into a new cluster" in docs/backups.md',
     );
   const users = all

@@ -199,7 +199,7 @@ function refuseOtherChanges(plan: Plan, except: readonly string[]): void {
     const changes = others.map(({ name, verb }) => `${verb} ${name}`).join(", ");
     throw new Error(
       `the stack would also ${changes}; take that change back for now, or deploy it first. ` +
-        `If machines are lost, name them all: npx ${COMMAND} replace NODE…`,
+        `If machines are lost, name them all: npx ${COMMAND} replace MACHINE…`,
     );
   }
   const removed = removedVolumes(plan);
