@@ -1,4 +1,4 @@
-/** How the files of an agent get into secrets, for a group that AWS scales. Machines read them with `node/bin/fetch-files`. */
+/** How the files of an agent get into secrets, for a group that AWS scales. Machines read them with `fetch-files`. */
 import { deterministicGzip } from "../../machine/cloud-config";
 import { machineText } from "../../machine/machine-text";
 import { archiveOf, lean } from "../../machine/setup/machine-files";

@@ -15,7 +15,7 @@ export interface HttpRequest {
   /** With a body it is a POST: of a form if that is a text, and otherwise of JSON. */
   readonly body?: string | object;
   readonly headers?: Readonly<Record<string, string>>;
-  /** The body of an earlier answer. If it comes again, `askMesos` returns this buffer, and needs no memory for another. */
+  /** The body of an earlier answer. If it comes again, `callMesos` returns this buffer, and needs no memory for another. */
   readonly likely?: Buffer;
 }
 
