@@ -158,15 +158,13 @@ export class ImportedCluster extends Construct implements IMesosCluster {
     validateLogins(this, { masters: hosts }, ssh);
     const privateKey = checkPrivateKey(this, ssh.privateKeyFile, otherKeyFiles(ssh), attributes.dependsOn);
     const volumes = createVolumes(this, { ...attributes, ssh }, privateKey, launcher?.volumeAgents);
-    const isPlainByDefault = attributes.plainMesos === undefined && attributes.protection === Protection.OFF;
     this._registry = new TaskRegistry(this, "Launcher", {
       clusterName: this.clusterName,
       hosts,
       ssh,
       masterUrl: attributes.masterUrl,
       options: attributes,
-      isPlainMesos: attributes.plainMesos ?? isPlainByDefault,
-      isPlainByDefault,
+      ...plainMesosProps(attributes),
       // services stop before their volumes are removed
       reach: volumes ? [volumes.removal] : [],
       agents: { count: agentCount, resources: agentResources, hasMasters: attributes.mastersRunTasks },
@@ -230,6 +228,11 @@ function agentsOutput(volumes: Volumes): unknown {
   return Lazy.anyValue({
     produce: () => (volumes.isEmpty ? [] : volumes.agents.all.map(({ host }) => machineOutput(host))),
   });
+}
+
+function plainMesosProps({ plainMesos, protection }: MesosClusterAttributes) {
+  const isPlainByDefault = plainMesos === undefined && protection === Protection.OFF;
+  return { isPlainMesos: plainMesos ?? isPlainByDefault, isPlainByDefault };
 }
 
 /** Host keys are recorded by a machine's id, so hosts that share one get their name in front of it. */
