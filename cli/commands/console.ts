@@ -34,14 +34,10 @@ export const command: Command = new Command("console")
 async function openConsole(cluster: DeployedCluster, port: number): Promise<void> {
   const { host, stdout } = onMaster(cluster, `${PAGES} && ${PEM}`);
   const [pages = "", ...pem] = stdout.split(/^(?=-----BEGIN )/m);
-  const proxy = pem.length === 0 ? undefined : await startTlsProxy(port, pem.join(""));
+  using proxy = pem.length === 0 ? undefined : await startTlsProxy(port, pem.join(""));
   print(`${proxy ? withoutTls(pages) : pages.trimEnd()}\nSOCKS proxy: localhost:${port}, until Ctrl-C`);
   const options = ["-N", "-D", proxy?.upstream ?? `localhost:${port}`, "-o", "ExitOnForwardFailure=yes"];
-  try {
-    process.exitCode = await sshUntilInterrupted([...options, ...sshArgs(cluster, host, "own")]);
-  } finally {
-    proxy?.close();
-  }
+  process.exitCode = await sshUntilInterrupted([...options, ...sshArgs(cluster, host, "own")]);
 }
 
 /** The URL and the login for a client of the proxy, which adds TLS. */

@@ -34,7 +34,7 @@ export function dependentsOf(all: readonly ListedStack[], stacks: readonly Liste
 
 /** Whether a name fits a pattern, in which `*` matches any text. */
 export function matches(name: string, pattern: string): boolean {
-  const parts = pattern.split(/\*+/).map((part) => part.replace(/[^\w-]/g, "\\$&"));
+  const parts = pattern.split(/\*+/).map(RegExp.escape);
   return new RegExp(`^${parts.join(".*")}$`).test(name);
 }
 

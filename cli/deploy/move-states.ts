@@ -38,35 +38,29 @@ export async function moveStates(
   mayWrite: boolean,
   signal: AbortSignal,
 ): Promise<string[]> {
-  const stores: StateStore[] = [];
-  try {
-    const moves = [];
-    for (const runner of runners) {
-      const { name, folder } = runner;
-      if (!(await runner.hasNewBackend(signal))) {
-        progress(`${name}: no change of the backend is known in this folder, so no state is moved`);
-        continue;
-      }
-      // read again, because a rehearsal changes the backend when Terraform starts
-      const template = readStack(folder);
-      const [backend, encryption] = [backendOf(template), template.terraform?.encryption];
-      const former = recordedBackend(dataFolder(folder)) ?? IMPLICIT_BACKEND;
-      if (backend.type === "cloud" || former.type === "cloud")
-        throw onlyByHand(folder, "HCP Terraform", "init");
-      const store = new StateStore({ folder, backend, encryption, signal });
-      stores.push(store);
-      const old = await readStates({ folder, backend: former, encryption, isFormer: true, signal });
-      for (const workspace of old.size > 0 ? old.keys() : [DEFAULT_WORKSPACE])
-        refuseSharedPlace(folder, backend, workspace);
-      moves.push({ name, folder, store, copies: await copiesFor(folder, old, store) });
+  using stores = new DisposableStack();
+  const moves = [];
+  for (const runner of runners) {
+    const { name, folder } = runner;
+    if (!(await runner.hasNewBackend(signal))) {
+      progress(`${name}: no change of the backend is known in this folder, so no state is moved`);
+      continue;
     }
-    const unmoved = moves.filter(({ copies }) => !mayWrite && copies.length > 0);
-    for (const move of moves)
-      if (!unmoved.includes(move)) await carryOut(move.folder, move.store, move.copies);
-    return unmoved.map(({ name }) => name);
-  } finally {
-    for (const store of stores) store.close();
+    // read again, because a rehearsal changes the backend when Terraform starts
+    const template = readStack(folder);
+    const [backend, encryption] = [backendOf(template), template.terraform?.encryption];
+    const former = recordedBackend(dataFolder(folder)) ?? IMPLICIT_BACKEND;
+    if (backend.type === "cloud" || former.type === "cloud")
+      throw onlyByHand(folder, "HCP Terraform", "init");
+    const store = stores.use(new StateStore({ folder, backend, encryption, signal }));
+    const old = await readStates({ folder, backend: former, encryption, isFormer: true, signal });
+    for (const workspace of old.size > 0 ? old.keys() : [DEFAULT_WORKSPACE])
+      refuseSharedPlace(folder, backend, workspace);
+    moves.push({ name, folder, store, copies: await copiesFor(folder, old, store) });
   }
+  const unmoved = moves.filter(({ copies }) => !mayWrite && copies.length > 0);
+  for (const move of moves) if (!unmoved.includes(move)) await carryOut(move.folder, move.store, move.copies);
+  return unmoved.map(({ name }) => name);
 }
 
 /** The other stack counts even if it has no state yet, or is not chosen: its next deploy would destroy this one's resources. */

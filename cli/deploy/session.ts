@@ -61,7 +61,7 @@ export async function inSession(
 ): Promise<void> {
   const project = process.cwd();
   const all = readManifest(project);
-  const stop = new SafeStop();
+  using stop = new SafeStop();
   const runners = new Map<string, StackRunner>();
   const broughtBack: string[] = [];
   const runnerOf = ({ name }: ListedStack): StackRunner => {
@@ -105,6 +105,5 @@ export async function inSession(
     for (const runner of runners.values()) runner.discardPlan();
     broughtBack.forEach(setAside);
     await (closed ?? copies?.close());
-    stop.end();
   }
 }

@@ -26,18 +26,16 @@ export async function makeImage(
   if (!isOnPath("packer")) {
     throw new Error("there is no packer on PATH; install it: https://developer.hashicorp.com/packer/install");
   }
-  const directory = fs.mkdtempSync(path.join(os.tmpdir(), "cdktf-mesos-image-"));
-  try {
-    fs.writeFileSync(path.join(directory, "node.pkr.json"), JSON.stringify(template, undefined, 2));
-    fs.writeFileSync(path.join(directory, USER_DATA_FILE), userData);
-    await packer(directory, env, "init", ".");
-    await packer(directory, env, "build", ".");
-    const { builds } = JSON.parse(fs.readFileSync(path.join(directory, MANIFEST_FILE), "utf8")) as Manifest;
-    const [region = "", id = ""] = builds.at(-1)?.artifact_id.split(":") ?? [];
-    return { id, region, sshUser };
-  } finally {
-    fs.rmSync(directory, { recursive: true, force: true });
-  }
+  using directory = fs.mkdtempDisposableSync(path.join(os.tmpdir(), "cdktf-mesos-image-"));
+  fs.writeFileSync(path.join(directory.path, "node.pkr.json"), JSON.stringify(template, undefined, 2));
+  fs.writeFileSync(path.join(directory.path, USER_DATA_FILE), userData);
+  await packer(directory.path, env, "init", ".");
+  await packer(directory.path, env, "build", ".");
+  const { builds } = JSON.parse(
+    fs.readFileSync(path.join(directory.path, MANIFEST_FILE), "utf8"),
+  ) as Manifest;
+  const [region = "", id = ""] = builds.at(-1)?.artifact_id.split(":") ?? [];
+  return { id, region, sshUser };
 }
 
 async function packer(directory: string, env: NodeJS.ProcessEnv, ...args: string[]): Promise<void> {

@@ -24,14 +24,12 @@ export function inspectCompose(options: Options, mayBeOnAws = true): Inspection 
     (file) => !fs.existsSync(file),
   );
   if (missing !== undefined) throw new Error(`there is no file ${JSON.stringify(missing)}; correct the path`);
-  const outdir = fs.mkdtempSync(path.join(os.tmpdir(), "cdktf-mesos-compose-"));
+  using outdir = fs.mkdtempDisposableSync(path.join(os.tmpdir(), "cdktf-mesos-compose-"));
   try {
     const name = options.applicationName ?? proposedName(options);
-    return inspect({ ...options, applicationName: name }, outdir, mayBeOnAws);
+    return inspect({ ...options, applicationName: name }, outdir.path, mayBeOnAws);
   } catch (error) {
     throw error instanceof ValidationError ? new Error(forCommand(error), { cause: error }) : error;
-  } finally {
-    fs.rmSync(outdir, { recursive: true, force: true });
   }
 }
 

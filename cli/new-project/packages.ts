@@ -65,12 +65,8 @@ async function packClone(
   const hash = hashSources(clone, SOURCES);
   if (takeCached(hash, tarball)) return;
   announce("compiling the library, once for this version");
-  const stage = fs.mkdtempSync(path.join(os.tmpdir(), "cdktf-mesos-new-"));
-  try {
-    await pack(await stageClone(clone, stage, signal), path.dirname(tarball), signal);
-  } finally {
-    fs.rmSync(stage, { recursive: true, force: true });
-  }
+  using stage = fs.mkdtempDisposableSync(path.join(os.tmpdir(), "cdktf-mesos-new-"));
+  await pack(await stageClone(clone, stage.path, signal), path.dirname(tarball), signal);
   // a file that was saved meanwhile must not be cached under the earlier hash
   if (hashSources(clone, SOURCES) === hash) addToCache(hash, tarball);
 }

@@ -113,31 +113,27 @@ async function logIn(
     ...["StrictHostKeyChecking=accept-new", "UserKnownHostsFile=/dev/null ~/.ssh/known_hosts"],
     ...(jump === undefined ? [] : [proxyOption(["-q", "-o", "BatchMode=yes", ...argumentsFor(jump)])]),
   ].flatMap((option) => ["-o", option]);
-  const folder = fs.mkdtempSync(path.join(os.tmpdir(), "cdktf-mesos-keys-"));
-  try {
-    const files = keys.map(({ file, held }, index) => {
-      if (held === undefined) return file;
-      fs.writeFileSync(`${folder}/${index}.pub`, `${held.line}\n`);
-      return `${folder}/${index}.pub`;
-    });
-    const identities = files.flatMap((file) => ["-i", file]);
-    const login = ["-4", "-n", "-F", "/dev/null", ...options, ...identities, ...argumentsFor(target)];
-    const { stdout, stderr } = await run("ssh", [...login, "printenv SSH_CONNECTION"]);
-    // ssh prints this before the agent signs, for which a password manager may wait longer than we do
-    const accepted = keys.find((_, index) => stderr.includes(`Server accepts key: ${files[index]} `));
-    const key = accepted ?? keys[0];
-    const [, client = ""] = /^([\d.]+) \d+ \S+ \d+$/m.exec(stdout) ?? [];
-    if (isIPv4(client)) return { key, isAccepted: true, client: jump === undefined ? client : undefined };
-    if (accepted !== undefined) return { key, isAccepted: true };
-    // a server with a lower limit has not seen all keys
-    const seen = stderr.split("Offering public key: ").length - 1;
-    const [next, ...rest] = keys.slice(Math.max(seen, 1));
-    const isCut = stderr.includes("Too many authentication failures");
-    if (isCut && next !== undefined) return await logIn(target, [next, ...rest], { run });
-    return { key, isRefused: isCut || stderr.includes("Permission denied (") };
-  } finally {
-    fs.rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = fs.mkdtempDisposableSync(path.join(os.tmpdir(), "cdktf-mesos-keys-"));
+  const files = keys.map(({ file, held }, index) => {
+    if (held === undefined) return file;
+    fs.writeFileSync(`${folder.path}/${index}.pub`, `${held.line}\n`);
+    return `${folder.path}/${index}.pub`;
+  });
+  const identities = files.flatMap((file) => ["-i", file]);
+  const login = ["-4", "-n", "-F", "/dev/null", ...options, ...identities, ...argumentsFor(target)];
+  const { stdout, stderr } = await run("ssh", [...login, "printenv SSH_CONNECTION"]);
+  // ssh prints this before the agent signs, for which a password manager may wait longer than we do
+  const accepted = keys.find((_, index) => stderr.includes(`Server accepts key: ${files[index]} `));
+  const key = accepted ?? keys[0];
+  const [, client = ""] = /^([\d.]+) \d+ \S+ \d+$/m.exec(stdout) ?? [];
+  if (isIPv4(client)) return { key, isAccepted: true, client: jump === undefined ? client : undefined };
+  if (accepted !== undefined) return { key, isAccepted: true };
+  // a server with a lower limit has not seen all keys
+  const seen = stderr.split("Offering public key: ").length - 1;
+  const [next, ...rest] = keys.slice(Math.max(seen, 1));
+  const isCut = stderr.includes("Too many authentication failures");
+  if (isCut && next !== undefined) return await logIn(target, [next, ...rest], { run });
+  return { key, isRefused: isCut || stderr.includes("Permission denied (") };
 }
 
 /** @throws Error if the key can never be used */

@@ -17,10 +17,9 @@ const MESOS_PORTS = [MESOS_MASTER_PORT, MESOS_AGENT_PORT];
 const HANDSHAKE = 0x16;
 
 /** A running proxy. */
-export interface TlsProxy {
+export interface TlsProxy extends Disposable {
   /** The address, as `HOST:PORT`, at which ssh must serve SOCKS. Clients wait until it does. */
   readonly upstream: string;
-  close(): void;
 }
 
 /**
@@ -46,7 +45,7 @@ export async function startTlsProxy(port: number, pem: string): Promise<TlsProxy
     server.close();
     for (const client of clients) client.destroy();
   };
-  return { upstream: `${LOOPBACK}:${upstream}`, close };
+  return { upstream: `${LOOPBACK}:${upstream}`, [Symbol.dispose]: close };
 }
 
 async function listening(port: number): Promise<Server> {

@@ -102,12 +102,7 @@ function agentsInConfig(file: string, seen: Set<string>): string[] {
 /** The files that match a path with `*` or `?` in its last part. */
 function filesLike(pattern: string): string[] {
   const { dir, base } = path.parse(pattern);
-  const name = new RegExp(
-    `^${base
-      .replace(/[^\w*?]/g, "\\$&")
-      .replaceAll("?", ".")
-      .replaceAll("*", ".*")}$`,
-  );
+  const name = new RegExp(`^${RegExp.escape(base).replaceAll("\\?", ".").replaceAll("\\*", ".*")}$`);
   return (
     attempt(() => fs.readdirSync(dir))?.flatMap((one) => (name.test(one) ? path.join(dir, one) : [])) ?? []
   );

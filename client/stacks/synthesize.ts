@@ -17,13 +17,9 @@ export const settledProjects = new Set<string>();
  * @throws Error with the program's output, if it fails or reports errors; also if another command is using the stacks
  */
 export function synthesize(project: string, environment = process.env): string[] {
-  const { app, options, finish, unlock } = prepareSynth(project, environment);
-  try {
-    const { status, stdout, stderr } = spawnSync(app, { ...options, shell: true });
-    return finish(status === 0, `${stdout}${stderr}`);
-  } finally {
-    unlock();
-  }
+  using synth = prepareSynth(project, environment);
+  const { status, stdout, stderr } = spawnSync(synth.app, { ...synth.options, shell: true });
+  return synth.finish(status === 0, `${stdout}${stderr}`);
 }
 
 /**
@@ -31,20 +27,15 @@ export function synthesize(project: string, environment = process.env): string[]
  * process exits.
  */
 export async function synthesizeInBackground(project: string): Promise<string[]> {
-  const { app, options, finish, unlock } = prepareSynth(project, process.env);
-  try {
-    const ended = await new Promise<[boolean, string]>((resolve) => {
-      exec(app, options, (error, stdout, stderr) => resolve([!error, `${stdout}${stderr}`])).stdin?.end();
-    });
-    const notes = finish(...ended);
-    useFolder(outputFolder(project));
-    return notes;
-  } finally {
-    unlock();
-  }
+  using synth = prepareSynth(project, process.env);
+  const ended = Promise.withResolvers<[hasSucceeded: boolean, output: string]>();
+  exec(synth.app, synth.options, (error, out, err) => ended.resolve([!error, `${out}${err}`])).stdin?.end();
+  const notes = synth.finish(...(await ended.promise));
+  useFolder(outputFolder(project));
+  return notes;
 }
 
-/** Locks the output folder. Returns how to run the program, and the function that takes its result. */
+/** Locks the output folder until the result is disposed of. Returns how to run the program, and the function that takes its result. */
 function prepareSynth(project: string, environment: NodeJS.ProcessEnv) {
   const { app } = readCdktfJson(project);
   if (!app)
@@ -68,7 +59,7 @@ function prepareSynth(project: string, environment: NodeJS.ProcessEnv) {
     return [...(printed ? [printed] : []), ...acceptStacks(project)];
   };
   const options = { cwd: project, env, maxBuffer: 2 ** 28, encoding: "utf8" as const };
-  return { app, options, finish, unlock };
+  return { app, options, finish, [Symbol.dispose]: unlock };
 }
 
 /**
@@ -91,7 +82,7 @@ function acceptStacks(project: string): string[] {
 }
 
 /** A pattern for the paths of libraries. Ours is outside `node_modules` if a project links to it. */
-const LIBRARIES = `/node_modules/|${path.join(__dirname, "../../lib/").replace(/\W/g, "\\$&")}`;
+const LIBRARIES = `/node_modules/|${RegExp.escape(path.join(__dirname, "../../lib/"))}`;
 
 /** Node's account of where a library has thrown an error, its stack frames outside the program, and cdktf's advice to skip validations. */
 const TRACES = [

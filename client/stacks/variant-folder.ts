@@ -12,17 +12,13 @@ export async function inVariantFolder<T>(
   template: Template,
   work: (variant: string) => Promise<T>,
 ): Promise<T> {
-  const parent = fs.mkdtempSync(path.join(folder, "../../.variant-"));
-  const variant = path.join(parent, path.basename(folder));
-  try {
-    fs.mkdirSync(variant);
-    linkEntries(path.dirname(folder), parent, path.basename(folder));
-    linkEntries(folder, variant, "cdk.tf.json");
-    fs.writeFileSync(path.join(variant, "cdk.tf.json"), JSON.stringify(template));
-    return await work(variant);
-  } finally {
-    fs.rmSync(parent, { recursive: true, force: true });
-  }
+  using parent = fs.mkdtempDisposableSync(path.join(folder, "../../.variant-"));
+  const variant = path.join(parent.path, path.basename(folder));
+  fs.mkdirSync(variant);
+  linkEntries(path.dirname(folder), parent.path, path.basename(folder));
+  linkEntries(folder, variant, "cdk.tf.json");
+  fs.writeFileSync(path.join(variant, "cdk.tf.json"), JSON.stringify(template));
+  return await work(variant);
 }
 
 function linkEntries(from: string, to: string, except: string): void {

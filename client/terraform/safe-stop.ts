@@ -1,11 +1,8 @@
 import { closeSync } from "node:fs";
 import { constants } from "node:os";
 import { isatty } from "node:tty";
-import { oncePerInterrupt } from "../terminal/interrupt";
+import { oncePerInterrupt, onEndSignals } from "../terminal/interrupt";
 import { progress } from "../terminal/print";
-
-/** Ctrl-C, `kill`, and a terminal that is closed. */
-const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 let watchesTerminals = false;
 
@@ -29,13 +26,13 @@ export class SafeStop {
   public exitCode?: number;
   private readonly controller = new AbortController();
   private readonly onInterrupt = oncePerInterrupt(() => this.stop());
-  private readonly listener = (name: (typeof SIGNALS)[number]): void => {
-    this.exitCode ??= 128 + constants.signals[name];
+  private readonly listener = (exitCode: number): void => {
+    this.exitCode ??= exitCode;
     this.onInterrupt();
   };
+  private readonly stopListening = onEndSignals(this.listener);
 
   constructor() {
-    for (const name of SIGNALS) process.on(name, this.listener);
     if (process.env.npm_lifecycle_event === "npx") this.followParent();
     closeLostTerminalsAtExit();
   }
@@ -46,8 +43,8 @@ export class SafeStop {
   }
 
   /** Gives signals their usual effect again. After one has come, they stay ignored: npx passes the same Ctrl-C on a little later. */
-  public end(): void {
-    if (!this.signal.aborted) for (const name of SIGNALS) process.off(name, this.listener);
+  public [Symbol.dispose](): void {
+    if (!this.signal.aborted) this.stopListening();
   }
 
   /** npx passes SIGTERM on to a shell. If that is dash, it exits, and this process gets no signal. */
@@ -56,7 +53,7 @@ export class SafeStop {
     const timer = setInterval(() => {
       if (process.ppid === parent) return;
       clearInterval(timer);
-      if (!this.signal.aborted) this.listener("SIGTERM");
+      if (!this.signal.aborted) this.listener(128 + constants.signals.SIGTERM);
     }, 200).unref();
   }
 
@@ -78,14 +75,12 @@ export class SafeStop {
  * @throws Error if a signal has stopped it
  */
 export async function untilStopped<T>(command: string, work: (stop: SafeStop) => Promise<T>): Promise<T> {
-  const stop = new SafeStop();
+  using stop = new SafeStop();
   try {
     return await work(stop);
   } catch (error) {
     if (!isMereInterrupt(stop.signal, error)) throw error;
     throw new Error(`stopped in terraform ${command}; to continue, run this command again`, { cause: error });
-  } finally {
-    stop.end();
   }
 }
 

@@ -88,7 +88,7 @@ export class StateStore {
   }
 
   /** Removes the temporary folder. */
-  public close(): void {
+  public [Symbol.dispose](): void {
     if (this.scratch !== undefined) fs.rmSync(this.scratch, { recursive: true, force: true });
   }
 
@@ -140,6 +140,6 @@ export class StateStore {
 
 /** Reads the states in a backend, by workspace. */
 export async function readStates(options: StateStoreOptions): Promise<Map<string, State>> {
-  const store = new StateStore(options);
-  return store.read().finally(() => store.close());
+  using store = new StateStore(options);
+  return await store.read();
 }

@@ -63,7 +63,7 @@ beforeAll(async () => {
   await serve(ssh, Number(proxy.upstream.split(":")[1]));
 });
 afterAll(() => {
-  proxy.close();
+  proxy[Symbol.dispose]();
   for (const server of servers) server.close();
   remove();
 });

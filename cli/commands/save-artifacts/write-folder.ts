@@ -25,23 +25,19 @@ const STAGING = ".save-artifacts-";
  */
 export async function writeFolder(folder: string, fill: (store: Store) => Promise<void>): Promise<void> {
   const earlier = earlierFiles(folder);
-  const staging = createStaging(folder);
-  try {
-    const fresh: SavedFile[] = [];
-    await fill(async (name, data) => {
-      fresh.push({ name, sha256: await writeDurably(join(staging, name), data) });
-      return fs.statSync(join(staging, name)).size;
-    });
-    const others = earlier.filter(({ name }) => fresh.every((file) => file.name !== name));
-    const all = [...fresh, ...others.filter((file) => isIntact(folder, file))];
-    await writeDurably(join(staging, CHECKSUMS), [Buffer.from(checksumsText(all))]);
-    for (const file of fresh) fs.renameSync(join(staging, file.name), join(folder, storedName(file)));
-    fs.renameSync(join(staging, CHECKSUMS), join(folder, CHECKSUMS));
-    const unused = earlier.map(storedName).filter((name) => !all.map(storedName).includes(name));
-    for (const name of unused) fs.rmSync(join(folder, name), { force: true });
-  } finally {
-    fs.rmSync(staging, { recursive: true, force: true });
-  }
+  using staging = createStaging(folder);
+  const fresh: SavedFile[] = [];
+  await fill(async (name, data) => {
+    fresh.push({ name, sha256: await writeDurably(join(staging.path, name), data) });
+    return fs.statSync(join(staging.path, name)).size;
+  });
+  const others = earlier.filter(({ name }) => fresh.every((file) => file.name !== name));
+  const all = [...fresh, ...others.filter((file) => isIntact(folder, file))];
+  await writeDurably(join(staging.path, CHECKSUMS), [Buffer.from(checksumsText(all))]);
+  for (const file of fresh) fs.renameSync(join(staging.path, file.name), join(folder, storedName(file)));
+  fs.renameSync(join(staging.path, CHECKSUMS), join(folder, CHECKSUMS));
+  const unused = earlier.map(storedName).filter((name) => !all.map(storedName).includes(name));
+  for (const name of unused) fs.rmSync(join(folder, name), { force: true });
 }
 
 function earlierFiles(folder: string): SavedFile[] {
@@ -58,11 +54,11 @@ function earlierFiles(folder: string): SavedFile[] {
 }
 
 /** Also removes the one that a killed save has left. */
-function createStaging(folder: string): string {
+function createStaging(folder: string): fs.DisposableTempDir {
   fs.mkdirSync(folder, { recursive: true });
   for (const name of fs.readdirSync(folder))
     if (name.startsWith(STAGING)) fs.rmSync(join(folder, name), { recursive: true });
-  return fs.mkdtempSync(join(folder, STAGING));
+  return fs.mkdtempDisposableSync(join(folder, STAGING));
 }
 
 function isIntact(folder: string, file: SavedFile): boolean {

@@ -64,7 +64,7 @@ export const command: Command = terraformCommand("upgrade")
 /** Installs a newer version in a project, and deploys it. */
 async function upgrade(source: string | undefined, options: UpgradeOptions): Promise<void> {
   if (options.deploy) requireTerminal(options);
-  const stop = new SafeStop();
+  using stop = new SafeStop();
   try {
     const installation = await findInstallation(options.project ?? ".", stop.signal);
     await install(installation, source, stop.signal);
@@ -73,8 +73,6 @@ async function upgrade(source: string | undefined, options: UpgradeOptions): Pro
   } catch (error) {
     progress(`cdktf-mesos: ${(error as Error).message}`);
     process.exitCode = stop.exitCode ?? 1;
-  } finally {
-    stop.end();
   }
 }
 

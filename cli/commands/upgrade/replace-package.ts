@@ -44,20 +44,16 @@ function vendored({ home, declared }: Work, name: string): string | undefined {
 
 /** Calls `write` with an empty folder, and moves the tarball from there into `vendor/`. @returns its path there */
 async function vendor({ home, undo }: Work, write: (folder: string) => Promise<unknown>): Promise<string> {
-  const folder = fs.mkdtempSync(path.join(os.tmpdir(), "cdktf-mesos-upgrade-"));
-  try {
-    await write(folder);
-    const name = fs
-      .readdirSync(folder)
-      .filter((file) => file.endsWith(".tgz"))
-      .join();
-    const tarball = path.join(home, VENDOR, name);
-    undo.backUpFile(tarball);
-    fs.copyFileSync(path.join(folder, name), tarball);
-    return tarball;
-  } finally {
-    fs.rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = fs.mkdtempDisposableSync(path.join(os.tmpdir(), "cdktf-mesos-upgrade-"));
+  await write(folder.path);
+  const name = fs
+    .readdirSync(folder.path)
+    .filter((file) => file.endsWith(".tgz"))
+    .join();
+  const tarball = path.join(home, VENDOR, name);
+  undo.backUpFile(tarball);
+  fs.copyFileSync(path.join(folder.path, name), tarball);
+  return tarball;
 }
 
 function pack({ kind, place }: Source, folder: string, signal: AbortSignal): Promise<string> {

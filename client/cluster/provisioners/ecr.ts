@@ -35,26 +35,24 @@ export class Ecr {
     const { authorizationData } = this.run("get-authorization-token") as {
       authorizationData: [{ authorizationToken: string }];
     };
-    const folder = fs.mkdtempSync(path.join(scratch, "login-"));
+    using login = fs.mkdtempDisposableSync(path.join(scratch, "login-"));
     const own = process.env.DOCKER_CONFIG || path.join(os.homedir(), ".docker");
     // Docker's configuration also says where its engine is, as with Docker Desktop.
     const hasContexts = builder.kind === "docker" && fs.existsSync(`${own}/contexts`);
-    if (hasContexts) fs.symlinkSync(`${own}/contexts`, `${folder}/contexts`);
+    if (hasContexts) fs.symlinkSync(`${own}/contexts`, `${login.path}/contexts`);
     const auths = { [image.replace(/\/.*/, "")]: { auth: authorizationData[0].authorizationToken } };
-    const file = `${folder}/config.json`;
+    const file = `${login.path}/config.json`;
     fs.writeFileSync(
       file,
       JSON.stringify({ auths, currentContext: hasContexts ? builder.outputOf("context", "show") : "" }),
     );
     const env = {
       DOCKER_CERT_PATH: process.env.DOCKER_CERT_PATH || own,
-      DOCKER_CONFIG: folder,
+      DOCKER_CONFIG: login.path,
       REGISTRY_AUTH_FILE: file,
     };
-    const isPushed = await builder
-      .run(["push", image], env)
-      .finally(() => fs.rmSync(folder, { recursive: true }));
-    if (!isPushed) throw new Error(`${path.basename(image)}: the push to Amazon ECR has failed, see above`);
+    if (!(await builder.run(["push", image], env)))
+      throw new Error(`${path.basename(image)}: the push to Amazon ECR has failed, see above`);
   }
 
   /** Deletes the versions that are neither among the newest nor retained. Tags that are no hashes are not ours. */

@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { createServer } from "node:net";
 import { print } from "../../terminal/print";
 import type { DeployedCluster } from "../deployed-cluster";
@@ -28,13 +29,10 @@ export async function forwardPort(
 
 /** Checks the port first, because ssh's own error is less clear, and comes after the URL. */
 async function requireFreePort(port: number): Promise<void> {
-  const server = createServer();
-  await new Promise<void>((resolve, reject) => {
-    server.once("error", reject);
-    server.listen(port, "localhost", resolve);
-  }).catch(({ code, message }: NodeJS.ErrnoException) => {
+  const server = createServer().listen(port, "localhost");
+  await once(server, "listening").catch(({ code, message }: NodeJS.ErrnoException) => {
     const why = code === "EADDRINUSE" ? "is in use on this computer" : `cannot be opened (${message})`;
     throw new Error(`port ${port} ${why}; choose another with --port`);
   });
-  await new Promise((resolve) => server.close(resolve));
+  await once(server.close(), "close");
 }

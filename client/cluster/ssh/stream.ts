@@ -6,6 +6,7 @@ import { createInterface } from "node:readline";
 import { Readable, type Writable } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
 import { shellWord } from "../../../lib/contracts/shell-word";
+import { onEndSignals } from "../../terminal/interrupt";
 import type { DeployedCluster } from "../deployed-cluster";
 import { explainedRefusal } from "./changed-host-key";
 import { startSession } from "./session";
@@ -93,13 +94,11 @@ export class Interrupted extends Error {}
 /** The output of a program. Its end is only reached if the program has succeeded. */
 export async function* outputOf(stream: Stream): AsyncGenerator<Buffer> {
   let interrupt: Interrupted | undefined;
-  const listener = () => {
+  // If this process ended instead, the program that gets the output would take a part for the whole.
+  const stopListening = onEndSignals(() => {
     interrupt = new Interrupted("interrupted");
     stream.kill();
-  };
-  // If this process ended instead, the program that gets the output would take a part for the whole.
-  const signals = ["SIGINT", "SIGTERM", "SIGHUP"];
-  for (const signal of signals) process.on(signal, listener);
+  });
   try {
     stream.input.end();
     yield* stream.output;
@@ -107,7 +106,7 @@ export async function* outputOf(stream: Stream): AsyncGenerator<Buffer> {
   } catch (error) {
     throw interrupt ?? error;
   } finally {
-    for (const signal of signals) process.off(signal, listener);
+    stopListening();
     stream.kill();
   }
 }

@@ -128,8 +128,8 @@ export async function withLateStop<T>(
     state.hasFailed = true;
     throw state.guard && isMereInterrupt(state.guard.signal, error) ? new Interrupted("interrupted") : error;
   } finally {
-    const { guard } = state;
-    if (guard) await startAgain(cluster, services, volumes, state).finally(() => guard.end());
+    using guard = state.guard;
+    if (guard) await startAgain(cluster, services, volumes, state);
   }
 }
 

@@ -19,7 +19,7 @@ async function inSession(_names, _options, afterStop, work) {
     console.error(afterStop);
     process.exitCode = stop.exitCode;
   } finally {
-    stop.end();
+    stop[Symbol.dispose]();
   }
 }
 
