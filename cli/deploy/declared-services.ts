@@ -1,6 +1,7 @@
 /** The services and jobs of the program. The masters know neither their dependencies, nor those that are not deployed. */
 import type { OutlinedService } from "../../lib/compose/service-outline";
 import type { Named } from "../../client/cluster/service-names";
+import { postOrder } from "../../lib/contracts/post-order";
 import { resourcesOf } from "./summary/changes";
 import { tasksOf } from "./summary/tasks";
 import { composeServices, listOf, type Template } from "../../client/stacks/template";
@@ -43,12 +44,7 @@ export function dependentsFirst(
   services: readonly string[],
   declared: readonly Pick<Declared, "service" | "needs">[],
 ): string[] {
-  const seen = new Set<string>();
-  const withDependents = (name: string): string[] => {
-    if (seen.has(name)) return [];
-    seen.add(name);
-    const dependents = declared.filter(({ needs }) => needs.some(({ service }) => service === name));
-    return [...dependents.flatMap(({ service }) => withDependents(service)), name];
-  };
-  return services.flatMap(withDependents).filter((name) => services.includes(name));
+  const dependentsOf = (name: string) =>
+    declared.flatMap((one) => (one.needs.some(({ service }) => service === name) ? one.service : []));
+  return postOrder(services, dependentsOf).filter((name) => services.includes(name));
 }

@@ -13,6 +13,7 @@ import { readProject, stackFolder } from "../../client/stacks/stack-files";
 import { type Block, provisionerInput } from "../../client/stacks/template";
 import type { PlannedStack } from "../../client/terraform/stack-runner";
 import type { Sources } from "../../lib/contracts/release-format";
+import { outputsOf } from "../../client/terraform/plan";
 import { changesOf, resourcesOf } from "./summary/changes";
 import type { PlannedCommit } from "./summary/summary";
 import { queryAll, resultsOn } from "./summary/masters";
@@ -38,9 +39,7 @@ export async function plannedCommits(
 ): Promise<PlannedCommits | undefined> {
   if (plan === undefined) return undefined;
   const [changes, memo] = [changesOf(plan, template), inMemory()];
-  const outputs = Object.entries(plan.output_changes ?? {}).flatMap(([name, { before }]) =>
-    before ? ownOutputs({ [name]: { value: before } }) : [],
-  );
+  const outputs = ownOutputs(outputsOf(plan, "before"));
   const parts: PlannedCommits[] = [];
   // A plan that leaves changes pending lacks the resource `Release`, which depends on them.
   for (const { address, block, cluster } of resourcesOf(template)) {

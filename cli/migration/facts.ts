@@ -5,8 +5,8 @@
 import type { TaskInfo } from "../../lib/contracts/definition-format";
 import type { Pin } from "../../machines/protocol/pin-format";
 import type { Policy } from "../../lib/contracts/policy-format";
+import { type StoredState } from "../../client/cluster/stored-state";
 import type { ProgramStack } from "./program";
-import type { StoredState } from "./state";
 
 /** The tasks and containers of a cluster. */
 export interface Facts {

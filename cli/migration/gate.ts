@@ -7,7 +7,7 @@ import {
 } from "../../lib/contracts/format";
 import { metadataOf, type Template } from "../../client/stacks/template";
 import type { StackRunner } from "../../client/terraform/stack-runner";
-import { type StoredState, valueIn } from "./state";
+import { type StoredState, valueIn } from "../../client/cluster/stored-state";
 
 /** The gate of one cluster in a stack. */
 export interface Gate {

@@ -2,6 +2,7 @@
 import type { Policy } from "../../lib/contracts/policy-format";
 import { VOLUMES_OUTPUT } from "../../lib/contracts/terraform-names";
 import type { DeployedVolume } from "../../client/cluster/volumes/deployed-volumes";
+import { type StoredState } from "../../client/cluster/stored-state";
 import type { Texts } from "../deploy/summary/changes";
 import { COMMAND } from "../../client/terminal/print";
 import { parsed } from "../../lib/contracts/attempt";
@@ -10,7 +11,7 @@ import type { OldStack } from "./facts";
 import { closedGates } from "./gate";
 import { missingLinks } from "./links";
 import { declaredOn } from "./plan";
-import { instancesIn, storedState, type StoredState } from "./state";
+import { instancesIn, storedState } from "./state";
 
 /** The ways in which a recovery differs if the state is old. */
 export interface OldRecovery {

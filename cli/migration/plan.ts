@@ -3,6 +3,7 @@ import { dataLosses, lossText, recordedServices, type ServiceData } from "../../
 import { databaseOf } from "../../lib/contracts/database-images";
 import { refuseVersions, versionChanges } from "../../machines/protocol/database-versions";
 import { liveData, refuseUnset } from "../../client/cluster/data-guard";
+import { valueIn } from "../../client/cluster/stored-state";
 import { type ContainerData, containerData, type Copy } from "./container-data";
 import { graceIn, imageIn, memoryIn, dataIn } from "./definitions";
 import {
@@ -20,7 +21,7 @@ import { missingAccess, missingLinks } from "./links";
 import { removedServices } from "./old-records";
 import { type DeclaredTask, declaredTasks } from "./program";
 import { type SavedData, savedData } from "./saved-data";
-import { instancesIn, valueIn } from "./state";
+import { instancesIn } from "./state";
 
 /** The migration's plan for a cluster. */
 export interface ClusterPlan extends OldCluster, ContainerData, SavedData {

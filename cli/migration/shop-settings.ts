@@ -1,8 +1,9 @@
 /** Finds the settings of the demo shop that a deploy has forgotten, where an old state has no record for Terraform to compare. */
 import { chooseCluster, type StackOutputs } from "../../client/cluster/outputs/cluster-outputs";
 import { type Block, blocksOf, listOf } from "../../client/stacks/template";
+import { type StoredState, valueIn } from "../../client/cluster/stored-state";
 import type { OldStack } from "./facts";
-import { instancesIn, instancesOfType, type StoredState, valueIn } from "./state";
+import { instancesIn, instancesOfType } from "./state";
 
 const RECORD = "Settings";
 

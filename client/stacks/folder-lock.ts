@@ -5,13 +5,12 @@
  * A process first writes a file of its own into the output folder, and then looks for those of others. So of two that start at
  * once, at least one sees the other. The file of a process that has ended does not count.
  */
-import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { program } from "commander";
-import { attempt } from "../../lib/contracts/attempt";
 import { readJson } from "../../lib/contracts/text-file";
 import { progress } from "../terminal/print";
+import { startOf } from "../system/is-alive";
 
 /** A synth needs the folder for itself. Any number of commands may use the stacks, because Terraform locks their states. */
 export type Purpose = "synth" | "use";
@@ -103,21 +102,4 @@ function otherHolders(output: string): Holder[] {
     fs.rmSync(path.join(output, name), { force: true });
     return [];
   });
-}
-
-/**
- * When a process has started; undefined if it has ended.
- *
- * @see https://man7.org/linux/man-pages/man5/proc_pid_stat.5.html
- */
-function startOf(pid: number): string | undefined {
-  if (process.platform !== "linux") {
-    const env = { PATH: process.env.PATH, TZ: "UTC" };
-    return (
-      spawnSync("ps", ["-o", "lstart=", "-p", String(pid)], { env, encoding: "utf8" }).stdout || undefined
-    );
-  }
-  const stat = attempt(() => fs.readFileSync(`/proc/${pid}/stat`, "utf8")) ?? "";
-  const [state, ...fields] = stat.replace(/^.*\) /s, "").split(" ");
-  return state === "Z" ? undefined : fields[18];
 }

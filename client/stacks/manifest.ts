@@ -1,4 +1,5 @@
 import * as path from "node:path";
+import { postOrder } from "../../lib/contracts/post-order";
 import { outputFolder, readSynthesized } from "./stack-files";
 
 /** A stack in the list that a synth writes. */
@@ -41,13 +42,6 @@ export function stacksInManifest(file: string): ListedStack[] {
 
 /** Sorts stacks, each after those that it depends on. */
 export function inOrder(stacks: readonly ListedStack[]): ListedStack[] {
-  const [seen, ordered]: [Set<ListedStack>, ListedStack[]] = [new Set(), []];
-  const add = (stack: ListedStack): void => {
-    if (seen.has(stack)) return;
-    seen.add(stack);
-    stack.dependencies.flatMap((name) => stacks.find((one) => one.name === name) ?? []).forEach(add);
-    ordered.push(stack);
-  };
-  stacks.forEach(add);
-  return ordered;
+  const named = (name: string) => stacks.find((one) => one.name === name) ?? [];
+  return postOrder(stacks, ({ dependencies }) => dependencies.flatMap(named));
 }

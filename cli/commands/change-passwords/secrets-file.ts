@@ -1,13 +1,13 @@
 /** Saves a secret in the variables that `lib/machine/setup/changed-secret.ts` declares. */
 import { spawnSync } from "node:child_process";
-import { createHash, randomBytes } from "node:crypto";
-import * as fs from "node:fs";
+import { randomBytes } from "node:crypto";
 import * as path from "node:path";
 import { ignoreInGit } from "../../../lib/contracts/git-ignore";
 import { CHECKSUMS, SECRETS } from "../../../lib/contracts/terraform-names";
 import { textOrEmpty } from "../../../lib/contracts/text-file";
+import { sha256 } from "../../../lib/contracts/hash";
+import { writePrivately } from "../../../client/cluster/state-copy/notes";
 import { SECRETS_FILE } from "../../new-project/secrets";
-import { writeWhole } from "../../../client/system/write-whole";
 
 /** @throws Error if Git tracks the file, so that the next commit would publish the secret */
 export function requireUntracked(project: string): void {
@@ -26,14 +26,13 @@ export function requireUntracked(project: string): void {
  */
 export function saveNewSecret(project: string, clusterName: string, env = process.env): string {
   const secret = randomBytes(32).toString("hex");
-  const checksum = createHash("sha256").update(secret).digest("hex").slice(0, 8);
-  const link = path.join(project, SECRETS_FILE);
-  const file = fs.existsSync(link) ? fs.realpathSync(link) : link;
+  const checksum = sha256(secret).slice(0, 8);
+  const file = path.join(project, SECRETS_FILE);
   const withSecret = withToken(textOrEmpty(file), SECRETS, secret, env);
   const text = withToken(withSecret, CHECKSUMS, `${clusterName}:${checksum}`, env);
   ignoreInGit(project, [SECRETS_FILE]);
   // The file may have the only copy of other passwords, so it is never half written.
-  writeWhole(file, text, { mode: 0o600, flush: true });
+  writePrivately(file, text);
   return checksum;
 }
 

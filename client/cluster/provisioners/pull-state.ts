@@ -5,19 +5,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parsed } from "../../../lib/contracts/attempt";
 import { textOf } from "../../ssh-keys/read-key";
 import type { StoredRecord } from "../old-formats";
+import { type StoredState, valueIn } from "../stored-state";
 import { runningTerraform } from "./terraform-run";
-
-/** The attributes of a `terraform_data`. */
-type Attributes = Partial<Record<"input" | "triggers_replace", { readonly value?: unknown } | null>>;
-
-interface State {
-  readonly resources?: readonly {
-    readonly module?: string;
-    readonly type: string;
-    readonly name: string;
-    readonly instances: readonly { readonly attributes: Attributes }[];
-  }[];
-}
 
 /** Terraform rewrites a local state in place after each resource, so a reader may find it empty or cut off. */
 const TRIES = { local: 100, remote: 3 };
@@ -31,22 +20,22 @@ export async function pullState(): Promise<StoredRecord[]> {
   return resources
     .filter((one) => one.module === undefined && one.type === "terraform_data")
     .flatMap(({ name, instances }) =>
-      instances.map(({ attributes }) => ({
+      instances.map((one) => ({
         address: `terraform_data.${name}`,
-        input: attributes.input?.value,
-        trigger: attributes.triggers_replace?.value,
+        input: valueIn(one, "input"),
+        trigger: valueIn(one, "triggers_replace"),
       })),
     );
 }
 
-async function readState(): Promise<State> {
+async function readState(): Promise<StoredState> {
   const [program, isLocal] = [runningTerraform(), hasLocalBackend()];
   const env = { ...process.env, TF_CLI_ARGS: "", CHECKPOINT_DISABLE: "1" };
   for (let left = isLocal ? TRIES.local : TRIES.remote; ; await sleep(100)) {
     const run = spawnSync(program, ["state", "pull"], { encoding: "utf8", maxBuffer: Infinity, env });
     // Warnings about Terraform's own settings come first.
     const text = run.status === 0 ? run.stdout.slice(Math.max(0, run.stdout.search(/^\{/m))) : "";
-    const state = parsed<State>(text);
+    const state = parsed<StoredState>(text);
     if (state !== undefined) return state;
     // Other backends have no state until a first apply has run for a while.
     if (run.status === 0 && !isLocal && !/^\{/.test(text)) return {};

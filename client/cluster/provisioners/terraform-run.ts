@@ -7,6 +7,7 @@ import { attempt, parsed } from "../../../lib/contracts/attempt";
 import { BUILDS_VARIABLE } from "../../../lib/contracts/deploy-provisioners";
 import { sha256 } from "../../../lib/contracts/hash";
 import { textOf } from "../../ssh-keys/read-key";
+import { startOf } from "../../system/is-alive";
 import { inMemory, type Memo } from "../releases/checkout";
 import { ProvisionerSlot } from "../ssh/run-sharing";
 
@@ -17,16 +18,8 @@ export function terraformPid(): number {
 /** Identifies the run, also after its shared folder was removed for being idle. */
 export function runId(): string {
   const pid = terraformPid();
-  const start =
-    attempt(
-      () =>
-        fs
-          .readFileSync(`/proc/${pid}/stat`, "utf8")
-          .replace(/^.*\) /s, "")
-          .split(" ")[19],
-    ) ?? attempt(() => outputOf("ps", "-o", "lstart=", "-p", `${pid}`));
   const boot = textOf("/proc/sys/kernel/random/boot_id");
-  return sha256(JSON.stringify([os.hostname(), boot, process.cwd(), pid, start])).slice(0, 12);
+  return sha256(JSON.stringify([os.hostname(), boot, process.cwd(), pid, startOf(pid)])).slice(0, 12);
 }
 
 let slot: { readonly taken?: ProvisionerSlot } | undefined;

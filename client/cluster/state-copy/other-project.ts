@@ -2,6 +2,7 @@
 import { allResourcesOf, type Template } from "../../stacks/template";
 import { COMMAND } from "../../terminal/print";
 import { printable } from "../../terminal/text";
+import { type StoredState } from "../stored-state";
 
 /** The resource of `teardown.ts` in the library, which has a key for each service and job. */
 const TASKS = /Teardown_Services/;
@@ -9,19 +10,15 @@ const TASKS = /Teardown_Services/;
 /** Unrelated projects have these too. */
 const COMMON = /^(?:monitoring(?:-standby|-alerts)?|agent-metrics|backup(?:-.*)?)$/;
 
-interface StateFile {
-  readonly resources?: readonly { name: string; instances: readonly { index_key?: string }[] }[];
-}
-
 /**
  * @param states the texts of the masters' copies
  * @throws Error if they have services or jobs, and the program declares none of them
  */
 export function refuseOtherProject(states: readonly string[], program: readonly Template[]): void {
   const deployed = states
-    .flatMap((text) => (JSON.parse(text) as StateFile).resources ?? [])
+    .flatMap((text) => (JSON.parse(text) as StoredState).resources ?? [])
     .flatMap(({ name, instances }) => (TASKS.test(name) ? instances : []))
-    .flatMap(({ index_key: name }) => (name === undefined || COMMON.test(name) ? [] : name));
+    .flatMap(({ index_key: name }) => (typeof name !== "string" || COMMON.test(name) ? [] : name));
   const declared = program
     .flatMap(allResourcesOf)
     .flatMap(({ address, args }) => (TASKS.test(address) ? Object.keys(args.for_each ?? {}) : []));

@@ -7,6 +7,7 @@ import { readJson, textOrEmpty } from "../../../lib/contracts/text-file";
 import { sha256 } from "../../../lib/contracts/hash";
 import { outputFolder } from "../../stacks/stack-files";
 import { progress } from "../../terminal/print";
+import { type StoredState, valueIn } from "../stored-state";
 import type { DeclaredCluster } from "./declared-clusters";
 import { LocalCopy } from "./local-copy";
 import { writeSecretFile } from "./notes";
@@ -65,12 +66,6 @@ async function giveSecret(project: string, masters: readonly Master[]): Promise<
   }
 }
 
-interface StateFile {
-  readonly resources?: readonly {
-    readonly instances: readonly { attributes?: { id?: string; triggers_replace?: { value?: unknown } } }[];
-  }[];
-}
-
 /** The secrets in the project's files, and those of `change-passwords`, each with the id by which the library looks for its file. */
 function ownSecrets(
   project: string,
@@ -83,7 +78,7 @@ function ownSecrets(
       ? [[id, attempt(() => textOrEmpty(path.join(folder, file)))?.trim() ?? ""] as const]
       : [];
   });
-  const records = (readJson<StateFile>(new LocalCopy(project, home).file)?.resources ?? []).flatMap(
+  const records = (readJson<StoredState>(new LocalCopy(project, home).file)?.resources ?? []).flatMap(
     (one) => one.instances,
   );
   const changed = (
@@ -92,10 +87,8 @@ function ownSecrets(
       .match(/[0-9a-f]{64}/g) ?? []
   ).flatMap((secret) => {
     // changed-secret.ts of the library stores this checksum
-    const record = records.find(
-      ({ attributes }) => attributes?.triggers_replace?.value === sha256(secret).slice(0, 8),
-    );
-    return record ? [[record.attributes?.id?.slice(0, 8) ?? "", secret] as const] : [];
+    const record = records.find((one) => valueIn(one, "triggers_replace") === sha256(secret).slice(0, 8));
+    return record ? [[String(record.attributes?.id ?? "").slice(0, 8), secret] as const] : [];
   });
   return [...changed, ...saved];
 }
