@@ -7,7 +7,7 @@ import { providerSettings } from "../../client/terraform/provider-settings";
 import { StackRunner } from "../../client/terraform/stack-runner";
 import { printReport } from "../../client/terminal/print";
 import { textTable } from "../../client/terminal/text";
-import { existingResources, type Plan, tagOf as tagInState } from "../../client/terraform/plan";
+import { tagOf as tagInState } from "../../client/terraform/plan";
 
 const HELP = `
 An interrupted deploy can leave machines that no later deploy or destroy finds.
@@ -52,10 +52,7 @@ export const command: Command = new Command("lost-machines")
  * @throws Error if the state or AWS cannot be read, or if a deploy is running, whose machines may not be in the state yet
  */
 async function lostMachines(stack: StackRunner): Promise<string[]> {
-  const inState = async (wanted: string) =>
-    existingResources({ prior_state: await stack.state<Plan["prior_state"]>() }).filter(
-      ({ type }) => type === wanted,
-    );
+  const inState = async (wanted: string) => (await stack.state()).filter(({ type }) => type === wanted);
   // No other cluster has these security groups, even if it has the same name.
   const groups = (await inState("aws_security_group")).flatMap(({ address, values }) => {
     const [, , , region = "", account = ""] = String(values.arn).split(":");

@@ -4,7 +4,7 @@ import { clusterOf, type DeployedCluster } from "../../client/cluster/deployed-c
 import { withKeyAgents } from "../../client/cluster/ssh/key-agent";
 import { clusterSummaries } from "../../client/stacks/template";
 import { COMMAND, print } from "../../client/terminal/print";
-import { existingResources, outputsOf, type Plan, type StateResource } from "../../client/terraform/plan";
+import { outputsOf, type StateResource } from "../../client/terraform/plan";
 import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
 import { plannedCluster } from "./deployed-clusters";
 import { refuseLostData } from "./data-guard";
@@ -75,8 +75,8 @@ export class PhasedDeployer {
   }
 
   /** The resources in the state of the cluster's stack. */
-  public async state(): Promise<StateResource[]> {
-    return existingResources({ prior_state: await this.home.state<Plan["prior_state"]>() });
+  public state(): Promise<StateResource[]> {
+    return this.home.state();
   }
 
   /** Plans the cluster's stack, or only some targets. Only the last plan can be applied. */

@@ -31,9 +31,8 @@ export async function makeImage(
   fs.writeFileSync(path.join(directory.path, USER_DATA_FILE), userData);
   await packer(directory.path, env, "init", ".");
   await packer(directory.path, env, "build", ".");
-  const { builds } = JSON.parse(
-    fs.readFileSync(path.join(directory.path, MANIFEST_FILE), "utf8"),
-  ) as Manifest;
+  const manifest = fs.readFileSync(path.join(directory.path, MANIFEST_FILE), "utf8");
+  const { builds } = JSON.parse(manifest) as Manifest;
   const [region = "", id = ""] = builds.at(-1)?.artifact_id.split(":") ?? [];
   return { id, region, sshUser };
 }

@@ -2,7 +2,8 @@
 import type { ImageVolumeRules } from "../../lib/contracts/container-spec";
 import { contains, type DataFolder, type DataMount } from "../../lib/contracts/data-losses";
 import { IMAGE_VOLUMES_PATH, imageVolumesFolder } from "../../lib/contracts/definition-format";
-import { isWithin, mountedPaths, settingIn } from "./definitions";
+import { liesIn } from "../../lib/contracts/upload-format";
+import { mountedPaths, settingIn } from "./definitions";
 import type { Container, Facts, StoredTask } from "./facts";
 import type { DeclaredTask } from "./program";
 
@@ -43,7 +44,7 @@ export function containerData(facts: Facts, declared: readonly DeclaredTask[]): 
     }
     const wanted = wantedCopies(container, old, now, volumes);
     const lose = (path: string, reason: string, fix: string) => {
-      if (!volumes.some((one) => isWithin(one, path))) return;
+      if (!volumes.some((one) => liesIn(one, path))) return;
       if (isGivenUp(now, path)) disposed.push(`${container.name}:${path}`);
       else refusals.push(`${container.name} would lose its data in ${path}, because ${reason}; ${fix}`);
     };
@@ -70,8 +71,8 @@ export function containerData(facts: Facts, declared: readonly DeclaredTask[]): 
         );
       else copies.push(copy);
     }
-    for (const path of volumes.filter((one) => !wanted.some((copy) => isWithin(one, copy.path))))
-      if (!now.mounts.some((mount) => isWithin(path, mount.path)))
+    for (const path of volumes.filter((one) => !wanted.some((copy) => liesIn(one, copy.path))))
+      if (!now.mounts.some((mount) => liesIn(path, mount.path)))
         lose(
           path,
           "no volume keeps this VOLUME of its image",
@@ -89,9 +90,9 @@ function ownVolumes({ volumes = [] }: Container, { definition }: StoredTask, now
   const undeclared = now && rulesOf(now).undeclared;
   if (undeclared !== undefined && !volumes.includes(undeclared)) unkept.push(undeclared);
   return [...new Set([...volumes, ...(now?.data?.imagePaths ?? [])])]
-    .filter((path) => ![...PASSING, ...mounted].some((folder) => isWithin(path, folder)) && path !== "/")
+    .filter((path) => ![...PASSING, ...mounted].some((folder) => liesIn(path, folder)) && path !== "/")
     .filter((path) => !mounted.includes(IMAGE_VOLUMES_PATH) || unkept.includes(path))
-    .filter((path) => !now?.data?.otherPaths.some((other) => isWithin(path, other)));
+    .filter((path) => !now?.data?.otherPaths.some((other) => liesIn(path, other)));
 }
 
 /** A copy for each folder that gets a mount. Each replaces its folder in the volume, so the outer ones there come first. */
@@ -103,7 +104,7 @@ function wantedCopies(
 ): (Copy & { readonly to: DataFolder })[] {
   const mounted = mountedPaths(old.definition);
   const wasRetained = (path: string) =>
-    mounted.some((folder) => isWithin(path, folder)) ||
+    mounted.some((folder) => liesIn(path, folder)) ||
     (mounted.includes(IMAGE_VOLUMES_PATH) && !volumes.includes(path) && container.volumes?.includes(path));
   const isNew = ({ path, kind, isReadOnly }: DataMount) =>
     !isReadOnly &&
@@ -117,14 +118,14 @@ function wantedCopies(
   const open = volumes.filter(
     (path) =>
       !unkept.includes(path) &&
-      !ofMounts.some((copy) => isWithin(path, copy.path)) &&
+      !ofMounts.some((copy) => liesIn(path, copy.path)) &&
       !now.mounts.some((mount) => mount.path === path),
   );
   const store = now.data?.store;
   const ofStore = outermost(open).flatMap((path) => {
     if (store === undefined) return [];
     const folder = imageVolumesFolder(store.folder, container.replica);
-    const paths = open.filter((one) => isWithin(one, path));
+    const paths = open.filter((one) => liesIn(one, path));
     return { container, path, to: { volume: store.volume, folder: folder + path }, store: { folder, paths } };
   });
   return [...ofMounts, ...ofStore].sort((one, other) => one.to.folder.length - other.to.folder.length);
@@ -170,7 +171,7 @@ function rulesOf({ definition }: Pick<DeclaredTask, "definition">): ImageVolumeR
 }
 
 function outermost(paths: readonly string[]): string[] {
-  return paths.filter((path) => !paths.some((other) => other !== path && isWithin(path, other)));
+  return paths.filter((path) => !paths.some((other) => other !== path && liesIn(path, other)));
 }
 
 /** The folders of volumes in which a task has its data. Each mount names `…/VOLUME/data` on the agent. */

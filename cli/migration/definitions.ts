@@ -76,8 +76,3 @@ export function dataIn(definition: Definition): Deployed {
     container: { mounts: mountedPaths(definition).map((path) => ({ path })) },
   };
 }
-
-/** Whether a path is a folder or lies within it. */
-export function isWithin(path: string, folder: string): boolean {
-  return `${path}/`.startsWith(`${folder}/`);
-}

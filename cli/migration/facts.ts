@@ -5,7 +5,7 @@
 import type { TaskInfo } from "../../lib/contracts/definition-format";
 import type { Pin } from "../../machines/protocol/pin-format";
 import type { Policy } from "../../lib/contracts/policy-format";
-import { type StoredState } from "../../client/cluster/stored-state";
+import type { StoredState } from "../../client/cluster/stored-state";
 import type { ProgramStack } from "./program";
 
 /** The tasks and containers of a cluster. */

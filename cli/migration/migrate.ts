@@ -84,13 +84,7 @@ export async function migrate(
   );
   for (const { stack, work } of works)
     await work.tryBuilds(running.filter((plan) => plan.stacks.includes(stack)));
-  const unlocks: (() => void)[] = [];
-  try {
-    for (const { machines } of clusters) unlocks.push(await lockCluster(machines.cluster));
-    await migrateLocked(session, stacks, works);
-  } finally {
-    for (const unlock of unlocks) unlock();
-  }
+  await migrateLocked(session, migration, works);
   // Terraform does not look at the services that an earlier run has started. A repair needs the present format, so this comes last.
   const deployed = works.flatMap(({ work }) => work.deployed ?? []);
   await checkServices({ ...session, names, options }, deployed);
@@ -104,9 +98,11 @@ export async function migrate(
 /** Tasks may have moved since the plan was shown, and another deploy may have migrated the cluster. */
 async function migrateLocked(
   session: Session,
-  stacks: readonly FoundStack[],
+  { stacks, clusters: shown }: Migration,
   works: readonly MigratedStack[],
 ): Promise<void> {
+  using locks = new DisposableStack();
+  for (const { machines } of shown) locks.defer(await lockCluster(machines.cluster));
   for (const { runner, stack } of stacks)
     if (closedGates(stack.template, await storedState(runner)).length === 0)
       throw new Error(`another deploy has migrated ${stack.name} meanwhile; deploy again`);

@@ -2,7 +2,7 @@
 import type { Policy } from "../../lib/contracts/policy-format";
 import { VOLUMES_OUTPUT } from "../../lib/contracts/terraform-names";
 import type { DeployedVolume } from "../../client/cluster/volumes/deployed-volumes";
-import { type StoredState } from "../../client/cluster/stored-state";
+import type { StoredState } from "../../client/cluster/stored-state";
 import type { Texts } from "../deploy/summary/changes";
 import { COMMAND } from "../../client/terminal/print";
 import { parsed } from "../../lib/contracts/attempt";

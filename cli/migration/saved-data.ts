@@ -1,8 +1,8 @@
 /** Matches the folders that are saved from containers with the places that the program has for them, which may change between two runs. */
 import { VOLUME_TAG } from "../../lib/contracts/aws-tags";
 import { type Block, resourcesOf } from "../../client/stacks/template";
+import { liesIn } from "../../lib/contracts/upload-format";
 import type { Copy } from "./container-data";
-import { isWithin } from "./definitions";
 import { archivePath, type Facts, type OldCluster } from "./facts";
 import { filledEntry, isFilled, taskEntry } from "./journal";
 import type { DeclaredTask } from "./program";
@@ -71,7 +71,7 @@ function misplaced(
 ): string[] {
   const consent = `${container.name}:${path}`;
   const other = wanted.find(
-    (one) => one.container === container && (isWithin(one.path, path) || isWithin(path, one.path)),
+    (one) => one.container === container && (liesIn(one.path, path) || liesIn(path, one.path)),
   );
   if (to !== undefined || other?.to === undefined || other.path in container.folders) return [];
   if (declared.some(({ data }) => data?.abandoned?.includes(consent))) return [];

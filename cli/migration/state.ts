@@ -1,6 +1,6 @@
 /** Reads resources in a state of any format. */
 import type { StackRunner } from "../../client/terraform/stack-runner";
-import { type StoredInstance, type StoredState } from "../../client/cluster/stored-state";
+import type { StoredInstance, StoredState } from "../../client/cluster/stored-state";
 
 /** The objects of the resources with this name, or whose names match a pattern. */
 export function instancesIn({ resources = [] }: StoredState, name: string | RegExp): StoredInstance[] {

@@ -8,8 +8,6 @@ export const LATE_MODULES = join(__dirname, "late-modules.js");
 
 /** A project's own cdktf-cli, or cdktn-cli, which continues it. */
 export interface CdktfCli {
-  /** Its command: `cdktf` or `cdktn`. */
-  readonly command: string;
   /** Folder of the package. */
   readonly folder: string;
   /** The program, for Node. */
@@ -29,8 +27,8 @@ export function cdktfCli(project: string): CdktfCli {
     const manifest = manifestOf(name, project);
     if (manifest === undefined) continue;
     const { bin = {} } = JSON.parse(readFileSync(manifest, "utf8")) as { bin?: Record<string, string> };
-    const [[command, file] = ["cdktf", "bundle/bin/cdktf"]] = Object.entries(bin);
-    return { command, folder: dirname(manifest), program: join(dirname(manifest), file) };
+    const [file = "bundle/bin/cdktf"] = Object.values(bin);
+    return { folder: dirname(manifest), program: join(dirname(manifest), file) };
   }
   throw new Error(
     `cdktf-cli is missing among the dependencies of ${JSON.stringify(project)}; run npm install --save-dev cdktf-cli`,

@@ -15,7 +15,7 @@ import { progress } from "../terminal/print";
 import { CHANGED_BACKEND, UNSAVED_PLAN } from "./backend-errors";
 import { terraformIn } from "./provide-terraform";
 import { decomposedSecrets, refuseChangedSecrets } from "./exact-secrets";
-import { hasChanges, type Plan } from "./plan";
+import { existingResources, hasChanges, type Plan, type StateResource } from "./plan";
 import { jsonIn, type RunOptions, runTerraform, TerraformFailure, type TerraformRun } from "./run-terraform";
 import { untilStopped } from "./safe-stop";
 import { agentEnvironment } from "./stack-agent";
@@ -150,9 +150,9 @@ export class StackRunner {
     });
   }
 
-  /** Reads the state. */
-  public async state<T>(): Promise<T> {
-    return jsonIn<T>(await this.read("show", "-json", "-no-color"));
+  /** Reads the resources in the state, without data sources. */
+  public async state(): Promise<StateResource[]> {
+    return existingResources({ prior_state: jsonIn(await this.read("show", "-json", "-no-color")) });
   }
 
   /** Makes a plan outside of a session, calls `use` with it, and discards it afterwards. */

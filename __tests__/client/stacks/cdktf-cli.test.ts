@@ -18,6 +18,6 @@ describe("the CLI of a project", () => {
     mkdirSync(folder, { recursive: true });
     writeFileSync(join(folder, "package.json"), JSON.stringify({ name, bin: { [command]: file } }));
 
-    expect(cdktfCli(project)).toEqual({ command, folder, program: join(folder, file) });
+    expect(cdktfCli(project)).toEqual({ folder, program: join(folder, file) });
   });
 });

@@ -5,7 +5,7 @@ import type { Cause } from "../../../machines/protocol/requests/operations";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { machineName, withMasters } from "../../../client/cluster/machine-names";
 import { requestAny, mastersOf } from "../../../client/cluster/launcher";
-import { NotDeployed } from "../../../client/cluster/not-deployed";
+import { noneWithoutLauncher } from "../../../client/cluster/not-deployed";
 import {
   queryReplicas,
   declaredReplicas,
@@ -85,12 +85,6 @@ async function requireOnAllMasters(cluster: DeployedCluster, names: readonly str
 /** The replicas that the first master declares. */
 export function installedReplicas(cluster: DeployedCluster): Promise<ReplicaStatus[]> {
   return declaredReplicas(cluster).catch(noneWithoutLauncher);
-}
-
-/** A cluster without tasks has no launcher. */
-function noneWithoutLauncher(error: Error): [] {
-  if (error instanceof NotDeployed) return [];
-  throw error;
 }
 
 /** Stops the tasks cleanly, while the old passwords still work. */

@@ -14,7 +14,7 @@ import { loadOldRecovery, type OldRecovery } from "../../migration";
 import { pinsIn } from "../../../machines/protocol/backup-format";
 import { COMMAND, print, progress, warn } from "../../../client/terminal/print";
 import { printable } from "../../../client/terminal/text";
-import { existingResources, type Plan, type StateResource } from "../../../client/terraform/plan";
+import type { StateResource } from "../../../client/terraform/plan";
 import type { StackRunner } from "../../../client/terraform/stack-runner";
 import { acceptChangedKeys } from "../accept-host-key/accept-host-key";
 import { chooseHostCluster, declaredCluster, readTemplates, refuseUnsetVariables } from "./declared";
@@ -68,8 +68,7 @@ class Recovery {
     const { session, cluster, runners, options } = this;
     const responses = await queryHostKinds(cluster, allHosts(cluster));
     requireUsable(cluster, responses);
-    for (const runner of runners)
-      this.states.set(runner, existingResources({ prior_state: await runner.state<Plan["prior_state"]>() }));
+    for (const runner of runners) this.states.set(runner, await runner.state());
     const { contents, hasBegun } = await surveyVolumes(cluster);
     const [own = [], ...others] = runners.map((runner) =>
       this.stateOf(runner).filter((one) => one.cluster === cluster.name),

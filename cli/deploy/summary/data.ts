@@ -1,5 +1,6 @@
+import { isMaster } from "../../../client/cluster/machines/outdated";
 import { type Change, isDeleted } from "./changes";
-import { isMaster, isWiped, type Machine } from "./machines";
+import { isWiped, type Machine } from "./machines";
 import { nameList } from "./name-list";
 import type { ServiceChange } from "./services";
 import { changing, type DataAction, type Item } from "./summary";

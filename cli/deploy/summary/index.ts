@@ -69,7 +69,7 @@ export function summarize(
   const machines = machinesOf(changes);
   const volumes = volumesOf(changes, machines);
   const tasks = { ...tasksOf(changes, responses), pulls };
-  const services = serviceChanges(tasks, { changes, volumes, clusters });
+  const services = serviceChanges(tasks, { volumes, clusters });
   const { uploads, conflicts, warnings, notes } = uploadSummary(changes, queried);
   const items = {
     machines: changing(machines),

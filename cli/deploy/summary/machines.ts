@@ -1,4 +1,5 @@
 import { CLUSTER_TAG } from "../../../lib/contracts/aws-tags";
+import { isMaster } from "../../../client/cluster/machines/outdated";
 import { bearable } from "../../inspect/plan-guard/master-losses";
 import { blocksOf } from "../../../client/stacks/template";
 import { plural } from "../../../lib/contracts/plural";
@@ -29,11 +30,6 @@ export function machinesOf(changes: readonly Change[]): Machine[] {
   return machines
     .map(withTasks)
     .sort((one, other) => Number(isMaster(other)) - Number(isMaster(one)) || byName(one, other));
-}
-
-/** Whether a machine is a master, by the name that the library gives it. */
-export function isMaster({ name }: Machine): boolean {
-  return /^master-\d+$/.test(name);
 }
 
 /** Whether a machine loses the files of its tasks. */

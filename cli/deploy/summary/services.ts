@@ -2,7 +2,7 @@ import { IMAGE_VOLUMES_PATH } from "../../../lib/contracts/definition-format";
 import { HOLD_SEC } from "../../../machines/protocol/lifecycle-format";
 import { type TaskVersion, versionOf } from "../../../lib/contracts/task-spec";
 import type { ClusterSummary } from "../../../lib/contracts/summary-format";
-import { byName, type Change, recordedSpecs, stopsTasks, triggersOf } from "./changes";
+import { byName, recordedSpecs, stopsTasks, triggersOf } from "./changes";
 import { type Comparison, newVolumeHost, withMasters, withState, compare } from "./comparison";
 import type { Declaration } from "./declarations";
 import { arrival } from "./moves";
@@ -23,7 +23,6 @@ import type { Volume } from "./volumes";
 
 /** The rest of a plan, as far as it concerns services. */
 export interface PlanContext {
-  readonly changes: readonly Change[];
   readonly volumes: readonly Volume[];
   readonly clusters: readonly ClusterSummary[];
 }

@@ -2,7 +2,7 @@
 import { allResourcesOf, type Template } from "../../stacks/template";
 import { COMMAND } from "../../terminal/print";
 import { printable } from "../../terminal/text";
-import { type StoredState } from "../stored-state";
+import type { StoredState } from "../stored-state";
 
 /** The resource of `teardown.ts` in the library, which has a key for each service and job. */
 const TASKS = /Teardown_Services/;

@@ -4,7 +4,7 @@ import { repositoryFolder } from "../../../lib/contracts/backup-job";
 import type { BackupCommand, BackupVariable } from "../../../machines/protocol/requests/reports";
 import type { DeployedCluster } from "../deployed-cluster";
 import { requestAny } from "../launcher";
-import { NotDeployed } from "../not-deployed";
+import { noneWithoutLauncher } from "../not-deployed";
 import { Interrupted, outputOf, ProgramError } from "../ssh/stream";
 import type { DeployedVolume } from "./deployed-volumes";
 import type { Repository } from "./restic";
@@ -26,10 +26,7 @@ export async function jobFolders(cluster: DeployedCluster, volume: DeployedVolum
 }
 
 function jobCommands(cluster: DeployedCluster, { folder }: DeployedVolume): Promise<BackupCommand[]> {
-  return requestAny(cluster, "backup-jobs", { folder }).catch((error: Error) => {
-    if (error instanceof NotDeployed) return [];
-    throw error;
-  });
+  return requestAny(cluster, "backup-jobs", { folder }).catch(noneWithoutLauncher);
 }
 
 function onAgent(cluster: DeployedCluster, { host }: DeployedVolume, command: BackupCommand): Repository {

@@ -7,7 +7,7 @@ require(join(REPOSITORY, "cli/loader"));
 const cluster = JSON.parse(process.env.SITE);
 const nothing = () => undefined;
 const none = () => [];
-const runner = { name: "home", template: {}, state: nothing, plan: () => ({}) };
+const runner = { name: "home", template: {}, state: none, plan: () => ({}) };
 
 async function inSession(_names, _options, afterStop, work) {
   const { SafeStop } = require(join(REPOSITORY, "client/terraform/safe-stop.ts"));
