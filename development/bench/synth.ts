@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stageProject } from "../../simulation/project/staged-project";
@@ -19,21 +19,17 @@ const COUNTS = [10, 100, 1000];
 
 /** Measures the cost of a synth in a fresh copy: ours compared with two others, and by the number of agents and of tasks. */
 export async function measureSynth(): Promise<Findings> {
-  const copy = mkdtempSync(join(tmpdir(), "cdktf-mesos-bench-"));
-  try {
-    stageProject(REPOSITORY, copy);
-    const [first, stock] = [firstRun(FIRST_RUN, copy), stockApp(STOCK_WAY, STOCK)];
-    await writeEqualProject(first, stock);
-    const results = {
-      ways: await compare([ourApp(OUR_WAY, copy), first, stock, bareCdktf(BARE, copy)], ROUNDS),
-      ourWay: OUR_WAY,
-      agents: await curve((count) => agentsApp(count, copy)),
-      tasks: await curve((count) => tasksApp(count, copy)),
-    };
-    return { details: synthTables(results), goals: synthGoals(results, STOCK_WAY) };
-  } finally {
-    rmSync(copy, { recursive: true, force: true });
-  }
+  using copy = mkdtempDisposableSync(join(tmpdir(), "cdktf-mesos-bench-"));
+  stageProject(REPOSITORY, copy.path);
+  const [first, stock] = [firstRun(FIRST_RUN, copy.path), stockApp(STOCK_WAY, STOCK)];
+  await writeEqualProject(first, stock);
+  const results = {
+    ways: await compare([ourApp(OUR_WAY, copy.path), first, stock, bareCdktf(BARE, copy.path)], ROUNDS),
+    ourWay: OUR_WAY,
+    agents: await curve((count) => agentsApp(count, copy.path)),
+    tasks: await curve((count) => tasksApp(count, copy.path)),
+  };
+  return { details: synthTables(results), goals: synthGoals(results, STOCK_WAY) };
 }
 
 /** Creates the stock project, and makes sure that it declares the same stacks as ours. */

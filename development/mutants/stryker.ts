@@ -62,11 +62,7 @@ function optionsOf({ file, test }: RuleFile, folder: string): object {
 /** @throws Error if the tests fail without a mutant */
 export async function testMutants(rules: RuleFile): Promise<Mutant[]> {
   const { Stryker } = await import("@stryker-mutator/core");
-  const folder = fs.mkdtempSync(path.join(os.tmpdir(), "mutants-"));
-  try {
-    fs.symlinkSync(path.resolve("node_modules"), path.join(folder, "node_modules"));
-    return await new Stryker(optionsOf(rules, folder)).runMutationTest();
-  } finally {
-    fs.rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = fs.mkdtempDisposableSync(path.join(os.tmpdir(), "mutants-"));
+  fs.symlinkSync(path.resolve("node_modules"), path.join(folder.path, "node_modules"));
+  return await new Stryker(optionsOf(rules, folder.path)).runMutationTest();
 }

@@ -1,4 +1,4 @@
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempDisposableSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { command } from "./command";
@@ -18,17 +18,13 @@ function checkReference(write: boolean): void {
 }
 
 function generate(library: string): string {
-  const directory = mkdtempSync(join(tmpdir(), "cdktf-mesos-reference-"));
-  try {
-    const page = join(directory, "API.md");
-    // jsii-docgen looks for the assemblies of dependencies only below its folder
-    for (const name of ["package.json", ".jsii"]) cpSync(join(library, name), join(directory, name));
-    symlinkSync(join(REPOSITORY, "node_modules"), join(directory, "node_modules"));
-    command(directory, process.execPath, require.resolve("jsii-docgen/bin/jsii-docgen"), "--output", page);
-    return withContents(readFileSync(page, "utf8"));
-  } finally {
-    rmSync(directory, { recursive: true });
-  }
+  using directory = mkdtempDisposableSync(join(tmpdir(), "cdktf-mesos-reference-"));
+  const page = join(directory.path, "API.md");
+  // jsii-docgen looks for the assemblies of dependencies only below its folder
+  for (const name of ["package.json", ".jsii"]) cpSync(join(library, name), join(directory.path, name));
+  symlinkSync(join(REPOSITORY, "node_modules"), join(directory.path, "node_modules"));
+  command(directory.path, process.execPath, require.resolve("jsii-docgen/bin/jsii-docgen"), "--output", page);
+  return withContents(readFileSync(page, "utf8"));
 }
 
 try {

@@ -1,4 +1,4 @@
-import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempDisposableSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { readJson } from "../../cli/new-project/json-file";
 import { DOCUMENTS, stageSources } from "../../cli/new-project/stage";
@@ -15,25 +15,21 @@ const REMOVALS = join(__dirname, "api-removals.txt");
 function compareApi(release: string): void {
   mkdirSync(DIST, { recursive: true });
   const released = join(DIST, `package-of-${release}`);
-  const source = mkdtempSync(join(DIST, "released-"));
-  try {
-    checkOutRelease(source, release, DOCUMENTS);
-    stageSources(source, released);
-    addAssembly(release, released);
-    command(
-      REPOSITORY,
-      process.execPath,
-      require.resolve("jsii-diff/bin/jsii-diff"),
-      // The package is experimental, for which a break would only be a warning.
-      "--error-on=all",
-      "--keys",
-      `--ignore-file=${REMOVALS}`,
-      released,
-      join(DIST, "package"),
-    );
-  } finally {
-    rmSync(source, { recursive: true });
-  }
+  using source = mkdtempDisposableSync(join(DIST, "released-"));
+  checkOutRelease(source.path, release, DOCUMENTS);
+  stageSources(source.path, released);
+  addAssembly(release, released);
+  command(
+    REPOSITORY,
+    process.execPath,
+    require.resolve("jsii-diff/bin/jsii-diff"),
+    // The package is experimental, for which a break would only be a warning.
+    "--error-on=all",
+    "--keys",
+    `--ignore-file=${REMOVALS}`,
+    released,
+    join(DIST, "package"),
+  );
   process.stdout.write(
     `the public API still has everything from release ${release}, apart from the listed removals\n`,
   );

@@ -1,6 +1,6 @@
 import {
   mkdirSync,
-  mkdtempSync,
+  mkdtempDisposableSync,
   readdirSync,
   readFileSync,
   rmSync,
@@ -24,15 +24,11 @@ const QUICK = ["npm_config_prefer_offline=true", "npm_config_audit=false", "npm_
  * @throws Error of the trial
  */
 export function inEmptyProject(trial: (project: string) => void): void {
-  const parent = mkdtempSync(join(tmpdir(), "cdktf-mesos-package-"));
-  try {
-    symlinkSync(REPOSITORY, join(parent, "cdktf-mesos"));
-    const project = join(parent, "payments");
-    mkdirSync(project);
-    trial(project);
-  } finally {
-    rmSync(parent, { recursive: true, force: true });
-  }
+  using parent = mkdtempDisposableSync(join(tmpdir(), "cdktf-mesos-package-"));
+  symlinkSync(REPOSITORY, join(parent.path, "cdktf-mesos"));
+  const project = join(parent.path, "payments");
+  mkdirSync(project);
+  trial(project);
 }
 
 /** Installs the package from `dist/` with the manual's command. */

@@ -1,6 +1,6 @@
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { copyFileSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdtempDisposableSync, readdirSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { shellWord } from "../../lib/contracts/shell-word";
@@ -69,15 +69,11 @@ export function saveStill(recording: Recording, file: string): void {
 
 /** Writes a temporary file in the format of https://docs.asciinema.org/manual/asciicast/v2/. */
 function withCast(recording: Recording, height: number, use: (cast: string) => void): void {
-  const folder = mkdtempSync(join(tmpdir(), "cdktf-mesos-pictures-"));
-  const cast = join(folder, "terminal.cast");
+  using folder = mkdtempDisposableSync(join(tmpdir(), "cdktf-mesos-pictures-"));
+  const cast = join(folder.path, "terminal.cast");
   const lines = [{ version: 2, width: COLUMNS, height }, ...recording.map(([at, text]) => [at, "o", text])];
-  try {
-    writeFileSync(cast, lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
-    use(cast);
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  writeFileSync(cast, lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
+  use(cast);
 }
 
 function render(cast: string, output: string, ...options: string[]): void {

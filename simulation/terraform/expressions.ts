@@ -92,18 +92,14 @@ async function evaluateInTerraform(
   const cacheKey = JSON.stringify([values, env, terraform]);
   const earlier = remembered.get(cacheKey);
   if (earlier !== undefined) return earlier;
-  const folder = fs.mkdtempSync(path.join(directory, "values-"));
-  try {
-    fs.writeFileSync(path.join(folder, "main.tf.json"), JSON.stringify(values));
-    const results = await Promise.all(
-      Object.keys(expressions).map((name) => evaluateLocal(terraform, folder, env, `local.${name}`)),
-    );
-    if (!results.includes(undefined) && !CHANGEABLE.test(JSON.stringify(values.locals)))
-      remembered.set(cacheKey, results);
-    return results;
-  } finally {
-    fs.rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = fs.mkdtempDisposableSync(path.join(directory, "values-"));
+  fs.writeFileSync(path.join(folder.path, "main.tf.json"), JSON.stringify(values));
+  const results = await Promise.all(
+    Object.keys(expressions).map((name) => evaluateLocal(terraform, folder.path, env, `local.${name}`)),
+  );
+  if (!results.includes(undefined) && !CHANGEABLE.test(JSON.stringify(values.locals)))
+    remembered.set(cacheKey, results);
+  return results;
 }
 
 /** The locals to which values refer, directly or by other locals. Terraform takes long for all of them: some hold whole files. */

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { makeMachineImage } from "../../../__tests__/drills/changes/machine-image";
@@ -14,21 +14,17 @@ const PICTURE = "boot.svg";
 
 /** Measures the time from nothing to an open shop, on machines that boot, beside plain machines that only install packages. */
 export async function measureBoot(): Promise<Findings> {
-  const directory = mkdtempSync(join(tmpdir(), "boot-"));
-  try {
-    const disk = join(directory, "image");
-    const floorSeconds = await floorOnce(join(directory, "1"));
-    const ours = await bootOnce(REPOSITORY);
-    await measureInLab(join(directory, "2"), ({ lab, standIns }) => makeMachineImage(lab, standIns, disk));
-    const prepared = await bootOnce(REPOSITORY, { disk, addresses: ours.addresses });
-    const results = { floorSeconds, ours, prepared };
-    return {
-      text: `![what each machine does, and when](${PICTURE})`,
-      details: bootTables(results),
-      goals: bootGoals(results),
-      pictures: { [PICTURE]: waterfall(timeline(results.ours)) },
-    };
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
+  using directory = mkdtempDisposableSync(join(tmpdir(), "boot-"));
+  const disk = join(directory.path, "image");
+  const floorSeconds = await floorOnce(join(directory.path, "1"));
+  const ours = await bootOnce(REPOSITORY);
+  await measureInLab(join(directory.path, "2"), ({ lab, standIns }) => makeMachineImage(lab, standIns, disk));
+  const prepared = await bootOnce(REPOSITORY, { disk, addresses: ours.addresses });
+  const results = { floorSeconds, ours, prepared };
+  return {
+    text: `![what each machine does, and when](${PICTURE})`,
+    details: bootTables(results),
+    goals: bootGoals(results),
+    pictures: { [PICTURE]: waterfall(timeline(results.ours)) },
+  };
 }

@@ -16,18 +16,14 @@ export interface Deb {
 
 /** Builds a package and returns the path of its file. */
 export async function buildDeb(deb: Deb, directory: string): Promise<string> {
-  const root = fs.mkdtempSync(path.join(directory, "deb-"));
-  fs.chmodSync(root, 0o755);
-  try {
-    await deb.fill(root);
-    fs.mkdirSync(path.join(root, "DEBIAN"), { recursive: true });
-    fs.writeFileSync(path.join(root, "DEBIAN/control"), control(deb));
-    const file = path.join(directory, `${deb.name}_${deb.version}${deb.build ?? ""}_amd64.deb`);
-    await run("dpkg-deb", ["--root-owner-group", "-Zgzip", "--build", root, file]);
-    return file;
-  } finally {
-    fs.rmSync(root, { recursive: true, force: true });
-  }
+  using root = fs.mkdtempDisposableSync(path.join(directory, "deb-"));
+  fs.chmodSync(root.path, 0o755);
+  await deb.fill(root.path);
+  fs.mkdirSync(path.join(root.path, "DEBIAN"), { recursive: true });
+  fs.writeFileSync(path.join(root.path, "DEBIAN/control"), control(deb));
+  const file = path.join(directory, `${deb.name}_${deb.version}${deb.build ?? ""}_amd64.deb`);
+  await run("dpkg-deb", ["--root-owner-group", "-Zgzip", "--build", root.path, file]);
+  return file;
 }
 
 /** Name and version of a package. */

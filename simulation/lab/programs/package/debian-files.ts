@@ -11,17 +11,15 @@ export async function debianFiles(name: string, cache: string): Promise<string> 
   const target = path.join(cache, name);
   if (fs.existsSync(target)) return target;
   fs.mkdirSync(cache, { recursive: true });
-  const place = fs.mkdtempSync(path.join(cache, `${name}-`));
+  using place = fs.mkdtempDisposableSync(path.join(cache, `${name}-`));
   try {
-    await run("apt-get", ["-o", "APT::Sandbox::User=root", "download", name], { cwd: place });
-    const [deb = ""] = fs.readdirSync(place);
-    await run("dpkg-deb", ["--extract", path.join(place, deb), path.join(place, "files")]);
-    fs.renameSync(path.join(place, "files"), target);
+    await run("apt-get", ["-o", "APT::Sandbox::User=root", "download", name], { cwd: place.path });
+    const [deb = ""] = fs.readdirSync(place.path);
+    await run("dpkg-deb", ["--extract", path.join(place.path, deb), path.join(place.path, "files")]);
+    fs.renameSync(path.join(place.path, "files"), target);
   } catch (error) {
     // Another lab may have downloaded the package meanwhile.
     if (!fs.existsSync(target)) throw error;
-  } finally {
-    fs.rmSync(place, { recursive: true, force: true });
   }
   return target;
 }

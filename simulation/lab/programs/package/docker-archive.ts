@@ -16,29 +16,25 @@ const WEAVE_IMAGES = ["weave", "weaveexec", "weavedb"];
  * @see https://github.com/moby/moby/blob/v28.2.2/image/tarexport/save.go
  */
 export async function addWeaveImages(archive: string, directory: string): Promise<string[]> {
-  const files = fs.mkdtempSync(path.join(directory, "archive-"));
-  try {
-    await run("tar", ["--extract", "--file", archive, "--directory", files]);
-    const read = (name: string) => fs.readFileSync(path.join(files, name));
-    const images = JSON.parse(read("manifest.json").toString()) as SavedImage[];
-    const references = weaveReferences(images.flatMap(({ RepoTags }) => RepoTags ?? []));
-    for (const reference of references) {
-      const image = images.find(({ RepoTags }) => RepoTags?.includes(reference)) as SavedImage;
-      const config = read(image.Config);
-      const { architecture } = JSON.parse(config.toString()) as { architecture: string };
-      if (architecture !== "amd64")
-        throw archiveRefusal(
-          `for amd64, got ${reference} for ${architecture}`,
-          "pull them with '--platform linux/amd64'",
-        );
-      const [name = "", tag = ""] = reference.split(":");
-      const layers = image.Layers.map((layer) => blobOf(read(layer)));
-      addImage({ names: [name], tag, config: blobOf(config), layers }, directory);
-    }
-    return references;
-  } finally {
-    fs.rmSync(files, { recursive: true, force: true });
+  using files = fs.mkdtempDisposableSync(path.join(directory, "archive-"));
+  await run("tar", ["--extract", "--file", archive, "--directory", files.path]);
+  const read = (name: string) => fs.readFileSync(path.join(files.path, name));
+  const images = JSON.parse(read("manifest.json").toString()) as SavedImage[];
+  const references = weaveReferences(images.flatMap(({ RepoTags }) => RepoTags ?? []));
+  for (const reference of references) {
+    const image = images.find(({ RepoTags }) => RepoTags?.includes(reference)) as SavedImage;
+    const config = read(image.Config);
+    const { architecture } = JSON.parse(config.toString()) as { architecture: string };
+    if (architecture !== "amd64")
+      throw archiveRefusal(
+        `for amd64, got ${reference} for ${architecture}`,
+        "pull them with '--platform linux/amd64'",
+      );
+    const [name = "", tag = ""] = reference.split(":");
+    const layers = image.Layers.map((layer) => blobOf(read(layer)));
+    addImage({ names: [name], tag, config: blobOf(config), layers }, directory);
   }
+  return references;
 }
 
 /**

@@ -146,22 +146,21 @@ function link(root: string, names: readonly string[]): void {
  * @returns the names with the tag
  */
 async function buildWeaveImages({ directory, cache }: StandInPlace): Promise<string[]> {
-  const root = fs.mkdtempSync(path.join(directory, "image-"));
-  fs.chmodSync(root, 0o755);
-  try {
-    const router = path.join(root, "router");
-    await bundle(WEAVE_ROUTER, router);
-    const plugins = await debianFiles("containernetworking-plugins", cache);
-    for (const name of ["bridge", "static"])
-      fs.copyFileSync(path.join(plugins, "usr/lib/cni", name), path.join(router, name));
-    const busybox = await debianFiles("busybox-static", cache);
-    fs.mkdirSync(path.join(root, "bin"));
-    fs.copyFileSync(path.join(busybox, "bin/busybox"), path.join(root, "bin/busybox"));
-    fs.cpSync(path.join(__dirname, "../weave/image/entrypoint"), path.join(root, WEAVER));
-    fs.cpSync(path.join(router, "weave-net"), path.join(root, "usr/bin/weaveutil"));
-    await buildRegistry({ names: WEAVE_IMAGE_NAMES, tag: WEAVE_TAG, root, entrypoint: [WEAVER] }, directory);
-    return WEAVE_IMAGE_NAMES.map((name) => `${name}:${WEAVE_TAG}`);
-  } finally {
-    fs.rmSync(root, { recursive: true, force: true });
-  }
+  using root = fs.mkdtempDisposableSync(path.join(directory, "image-"));
+  fs.chmodSync(root.path, 0o755);
+  const router = path.join(root.path, "router");
+  await bundle(WEAVE_ROUTER, router);
+  const plugins = await debianFiles("containernetworking-plugins", cache);
+  for (const name of ["bridge", "static"])
+    fs.copyFileSync(path.join(plugins, "usr/lib/cni", name), path.join(router, name));
+  const busybox = await debianFiles("busybox-static", cache);
+  fs.mkdirSync(path.join(root.path, "bin"));
+  fs.copyFileSync(path.join(busybox, "bin/busybox"), path.join(root.path, "bin/busybox"));
+  fs.cpSync(path.join(__dirname, "../weave/image/entrypoint"), path.join(root.path, WEAVER));
+  fs.cpSync(path.join(router, "weave-net"), path.join(root.path, "usr/bin/weaveutil"));
+  await buildRegistry(
+    { names: WEAVE_IMAGE_NAMES, tag: WEAVE_TAG, root: root.path, entrypoint: [WEAVER] },
+    directory,
+  );
+  return WEAVE_IMAGE_NAMES.map((name) => `${name}:${WEAVE_TAG}`);
 }
