@@ -1,6 +1,6 @@
 import type { SpawnOptions } from "node:child_process";
-import { readdirSync, readFileSync } from "node:fs";
-import { orIfGone, processFile } from "../../simulation/aws/account/process-family";
+import { readFileSync } from "node:fs";
+import { processUsage } from "../../simulation/aws/account/process-usage";
 
 /** A measured process has a session of its own, like a service of a real machine. */
 export const AS_SERVICE: SpawnOptions = { detached: true, stdio: ["ignore", "ignore", "inherit"] };
@@ -22,11 +22,8 @@ export function processorSec({ pid }: Process): number {
 
 /** The same with all its descendants that still run. */
 export function familySec(pid: number): number {
-  const children = orIfGone(() => readdirSync(`/proc/${pid}/task`), []).flatMap(
-    (thread) => processFile(pid, `task/${thread}/children`).match(/\d+/g) ?? [],
-  );
-  const ofChildren = children.reduce((sum, child) => sum + familySec(Number(child)), 0);
-  return ofChildren + orIfGone(() => processorSec({ pid }), 0);
+  const { cpus_user_time_secs: user = 0, cpus_system_time_secs: system = 0 } = processUsage(pid);
+  return user + system;
 }
 
 /** The share of one processor that each group of processes uses while something happens. */

@@ -1,5 +1,7 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
+import { attempt } from "../../lib/contracts/attempt";
+import { statFields } from "../../simulation/aws/account/process-family";
 
 interface Process {
   readonly pid: number;
@@ -40,23 +42,13 @@ function family(leader: number, known: readonly Process[]): Process[] {
 }
 
 function living(pid: number): Process[] {
-  try {
-    const [state, parent, group, session] = readFileSync(`/proc/${pid}/stat`, "utf8")
-      .replace(/^.*\) /s, "")
-      .split(" ");
-    // A process that is ending may show 0 or -1, which `kill` would read as other processes.
-    if (state === "Z" || !(Number(group) > 1 && Number(session) > 1)) return [];
-    return [{ pid, parent: Number(parent), group: Number(group), session: Number(session) }];
-  } catch {
-    // it has just ended
-    return [];
-  }
+  const [state, parent, group, session] = statFields(pid);
+  // A process that is ending may show 0 or -1, which `kill` would read as other processes.
+  if (state === "Z" || !(Number(group) > 1 && Number(session) > 1)) return [];
+  return [{ pid, parent: Number(parent), group: Number(group), session: Number(session) }];
 }
 
 function signal(group: number, name: NodeJS.Signals): void {
-  try {
-    process.kill(-group, name);
-  } catch {
-    // it has just ended
-  }
+  // It may just have ended.
+  attempt(() => process.kill(-group, name));
 }

@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import * as fs from "node:fs";
 import { join } from "node:path";
+import { attempt } from "../../lib/contracts/attempt";
 import { endSession } from "./end-session";
 import { failure, type Outcome, outcomeOfJest, sum } from "./outcome";
 import type { Step } from "./stage";
@@ -88,11 +89,7 @@ async function runCommand(
 
 /** Undefined if the file is missing or damaged. */
 function readResults(file: string, { hasRealMesos }: Step): Outcome | undefined {
-  try {
-    return outcomeOfJest(JSON.parse(fs.readFileSync(file, "utf8")), hasRealMesos === true);
-  } catch {
-    return undefined;
-  }
+  return attempt(() => outcomeOfJest(JSON.parse(fs.readFileSync(file, "utf8")), hasRealMesos === true));
 }
 
 /** Adds up the output of bash's `times`. */

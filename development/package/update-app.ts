@@ -1,5 +1,6 @@
-import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { readJson } from "../../cli/new-project/json-file";
 import { COMMAND_FOLDERS } from "../../cli/new-project/stage";
 import { APP } from "./extract-commit";
 
@@ -8,14 +9,10 @@ const REPOSITORY = join(__dirname, "../..");
 /** Replaces the app in a folder by the one of this work tree. States and the context in cdktf.json are the user's, and stay. */
 export function updateApp(directory: string): void {
   const settings = join(directory, "cdktf.json");
-  const { context } = readJson(settings);
+  const { context } = readJson<{ context?: object }>(settings);
   for (const entry of [...APP, "machines", ...COMMAND_FOLDERS]) {
     rmSync(join(directory, entry), { recursive: true, force: true });
     cpSync(join(REPOSITORY, entry), join(directory, entry), { recursive: true });
   }
-  writeFileSync(settings, JSON.stringify({ ...readJson(settings), context }, undefined, 2));
-}
-
-function readJson(file: string): Record<string, unknown> {
-  return JSON.parse(readFileSync(file, "utf8")) as Record<string, unknown>;
+  writeFileSync(settings, JSON.stringify({ ...readJson<object>(settings), context }, undefined, 2));
 }

@@ -1,3 +1,4 @@
+import { text } from "node:stream/consumers";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import * as fs from "node:fs";
@@ -57,13 +58,10 @@ export class ContainerAccess implements MachineAccess {
 /** Runs a command on the host, with the environment of commands on machines. */
 export async function runOnHost([program = "", ...args]: readonly string[]): Promise<LabCommandResult> {
   const child = spawn(program, args, { stdio: ["ignore", "pipe", "pipe"], env: COMMAND_ENV, detached: true });
-  let stdout = "";
-  let stderr = "";
-  child.stdout.setEncoding("utf8").on("data", (text: string) => (stdout += text));
-  child.stderr.setEncoding("utf8").on("data", (text: string) => (stderr += text));
+
   const closed = once(child, "close");
   // A shutdown stops all processes before it kills them, and cannot end until nsenter has noticed the end of its command.
   followResumes(child.pid ?? 0, closed);
-  const [code] = (await closed) as [number | null];
-  return { code: code ?? undefined, stdout, stderr };
+  const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), closed]);
+  return { code: child.exitCode ?? undefined, stdout, stderr };
 }

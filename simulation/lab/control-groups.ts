@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { succeeds } from "../../lib/contracts/attempt";
 import { eventually } from "../aws/account/eventually";
 
 const REMOVAL_TIMEOUT_MS = 30_000;
@@ -72,12 +73,11 @@ export async function removeGroups(group: string): Promise<void> {
 
 /** Tries to remove a group. The kernel allows that only some moments after the last process has ended. */
 function isRemoved(group: string): boolean {
-  try {
-    for (const directory of groupsBelow(group).reverse()) fs.rmdirSync(directory);
-    return true;
-  } catch {
-    return false;
-  }
+  return succeeds(() =>
+    groupsBelow(group)
+      .reverse()
+      .forEach((directory) => fs.rmdirSync(directory)),
+  );
 }
 
 /** A group and its subgroups, parents first; empty if there is no such group. */

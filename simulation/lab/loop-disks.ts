@@ -2,6 +2,7 @@ import { type ChildProcess, execFile } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { promisify } from "node:util";
+import { attempt } from "../../lib/contracts/attempt";
 import { diskLink, type DiskStore } from "../aws/account/disks";
 import { findProgram } from "../../client/terminal/find-program";
 import type { LabNamespace } from "./lab-namespace";
@@ -86,12 +87,8 @@ export function loopDevicesIn(directory: string): string[] {
 }
 
 function backingFile(device: string): string {
-  try {
-    return fs.readFileSync(`/sys/block/${device}/loop/backing_file`, "utf8");
-  } catch {
-    // it is free, or no loop device
-    return "";
-  }
+  // The file is missing if the device is free, or no loop device.
+  return attempt(() => fs.readFileSync(`/sys/block/${device}/loop/backing_file`, "utf8")) ?? "";
 }
 
 /** Waits for the line that `attach-disk.sh` prints once the machine sees the disk. */

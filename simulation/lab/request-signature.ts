@@ -3,8 +3,9 @@
  *
  * @see https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_sigv-create-signed-request.html
  */
-import { createHash, createHmac } from "node:crypto";
+import { createHmac } from "node:crypto";
 import type { IncomingMessage } from "node:http";
+import { sha256 } from "../../lib/contracts/hash";
 
 /** A request without its body. */
 export type RequestHead = Pick<IncomingMessage, "method" | "url" | "headers">;
@@ -52,10 +53,6 @@ function canonicalQuery(query: string): string {
   const parameters = new URLSearchParams(query);
   parameters.sort();
   return [...parameters].map((pair) => pair.map(encodeURIComponent).join("=")).join("&");
-}
-
-function sha256(content: string | Buffer): string {
-  return createHash("sha256").update(content).digest("hex");
 }
 
 function hmac(key: string | Buffer, text: string): Buffer {

@@ -1,4 +1,5 @@
 import * as path from "node:path";
+import { attempt } from "../../lib/contracts/attempt";
 import { readStateFile, resourceIds } from "../../client/stacks/backend";
 import { PRODUCTION } from "../../lib/contracts/environment-format";
 import { environmentsIn } from "../../client/stacks/environments";
@@ -42,9 +43,5 @@ export function destroyRuns(
 
 /** The stacks of the last synth; undefined if it has failed. */
 function declaredStacks(project: string): string[] | undefined {
-  try {
-    return readManifest(project).map(({ name }) => name);
-  } catch {
-    return undefined;
-  }
+  return attempt(() => readManifest(project).map(({ name }) => name));
 }

@@ -3,11 +3,12 @@ import { randomBytes } from "node:crypto";
 import * as fs from "node:fs";
 import * as net from "node:net";
 import * as path from "node:path";
+import { attempt } from "../../lib/contracts/attempt";
 import { Holder, processGone } from "../aws/account/namespace-holder";
 import { listenInside } from "../aws/account/machine-listener";
 import { createMachineRoot, emptyVolatile, USERS } from "../aws/account/machine-root";
 import { NamespaceMode, ROOT_MODE } from "../aws/account/namespace";
-import { commandLineOf, FAMILY_VARIABLE, orIfGone, signalProcess } from "../aws/account/process-family";
+import { commandLineOf, FAMILY_VARIABLE, signalProcess } from "../aws/account/process-family";
 import { removeTree } from "../aws/account/remove-tree";
 import type { Outcome } from "../mesos/status-update";
 import { findProgram } from "../../client/terminal/find-program";
@@ -264,7 +265,7 @@ export class Machine {
  * @throws Error when its processes do not end
  */
 export async function sweepMachine(directory: string): Promise<void> {
-  const pid = Number(orIfGone(() => fs.readFileSync(holderFile(directory), "utf8"), ""));
+  const pid = Number(attempt(() => fs.readFileSync(holderFile(directory), "utf8")) ?? "");
   // the id may have been given to another process since
   if (pid > 0 && commandLineOf(pid).includes(directory)) {
     signalProcess(pid, "SIGKILL");

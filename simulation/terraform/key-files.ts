@@ -1,6 +1,7 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { attempt } from "../../lib/contracts/attempt";
 
 /** Folders in a home with keys, credentials and host-key records. Terraform gets the rehearsal's instead. */
 const PRIVATE_FOLDERS = [".ssh", ".aws", ".cdktf-mesos"];
@@ -57,10 +58,6 @@ function isFolder(folder: string): boolean {
 
 /** Names of the files in a folder; none if it is missing or may not be read. */
 function namesIn(folder: string): string[] {
-  try {
-    const entries = fs.readdirSync(folder, { withFileTypes: true });
-    return entries.filter((entry) => entry.isFile()).map(({ name }) => name);
-  } catch {
-    return [];
-  }
+  const entries = attempt(() => fs.readdirSync(folder, { withFileTypes: true })) ?? [];
+  return entries.filter((entry) => entry.isFile()).map(({ name }) => name);
 }

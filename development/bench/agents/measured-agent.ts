@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import { join } from "node:path";
+import { attempt } from "../../../lib/contracts/attempt";
 import { NODE_JS } from "../../../lib/contracts/file-paths";
 import { programText } from "../../../lib/machine/programs";
 import type { Task } from "../../../simulation/mesos/cluster-state";
@@ -75,7 +76,9 @@ export class MeasuredAgent extends MachineFolder {
       this.byUnit("cgroup.procs", (text, unit) => {
         const pids = text.match(/\d+/g);
         if (pids === null) throw new Error(`${unit} has ended: ${this.log}`);
-        return pids.reduce((sum, pid) => sum + kiBUnlessEnded(Number(pid), kind), 0) / 1024;
+        // A child may have ended meanwhile.
+        const kiB = (pid: string) => attempt(() => memoryKiB({ pid: Number(pid) }, kind)) || 0;
+        return pids.reduce((sum, pid) => sum + kiB(pid), 0) / 1024;
       });
     return { rssMiB: total("Rss"), pssMiB: total("Pss") };
   }
@@ -85,13 +88,5 @@ export class MeasuredAgent extends MachineFolder {
     return Object.fromEntries(
       units.map((unit) => [unit, figure(fs.readFileSync(`/run/groups/${unit}/${file}`, "utf8"), unit)]),
     );
-  }
-}
-
-function kiBUnlessEnded(pid: number, kind: string): number {
-  try {
-    return memoryKiB({ pid }, kind) || 0;
-  } catch {
-    return 0;
   }
 }

@@ -1,6 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { processFile } from "./process-family";
+import { textOrEmpty } from "../../../lib/contracts/text-file";
+import { statFields } from "./process-family";
 
 /** Purpose of a locked folder. */
 export type DirectoryUse = "lab" | "rehearsal";
@@ -13,7 +14,7 @@ export type DirectoryUse = "lab" | "rehearsal";
 export function lockDirectory(directory: string, use: DirectoryUse): void {
   fs.mkdirSync(directory, { recursive: true, mode: 0o700 });
   const file = lockFile(directory, use);
-  const holder = fs.existsSync(file) ? fs.readFileSync(file, "utf8") : "";
+  const holder = textOrEmpty(file);
   const pid = Number(holder.split(" ")[0]);
   if (holder !== "" && pid !== process.pid && holder === identityOf(pid)) {
     throw new Error(
@@ -34,7 +35,6 @@ function lockFile(directory: string, use: DirectoryUse): string {
 
 /** Process id and start time, because ids are reused. Undefined when there is no such process. */
 export function identityOf(pid: number): string | undefined {
-  const stat = processFile(pid, "stat");
-  // the name before the last parenthesis may hold spaces; the start time is field 22
-  return stat === "" ? undefined : `${pid} ${stat.slice(stat.lastIndexOf(")") + 2).split(" ")[19]}`;
+  const startTime = statFields(pid)[19];
+  return startTime && `${pid} ${startTime}`;
 }

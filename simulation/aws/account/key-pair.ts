@@ -38,9 +38,5 @@ export function works(pair: KeyPair): boolean {
   const [privateKey, publicKey] = [utils.parseKey(pair.private), utils.parseKey(pair.public)];
   if (privateKey instanceof Error || publicKey instanceof Error) return false;
   const signature = privateKey.sign("x");
-  return isSignature(signature) && (publicKey as ParsedKey).verify("x", signature) === true;
-}
-
-function isSignature(value: Buffer | Error): value is Buffer {
-  return !(value instanceof Error);
+  return Buffer.isBuffer(signature) && (publicKey as ParsedKey).verify("x", signature) === true;
 }

@@ -1,7 +1,8 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { attempt } from "../../../lib/contracts/attempt";
 import { identityOf } from "./directory-lock";
-import { orIfGone, processFile } from "./process-family";
+import { processFile } from "./process-family";
 
 /** System resources that a rehearsal used. */
 export interface Footprint {
@@ -105,7 +106,7 @@ function processes(): ProcessEntry[] {
 
 function namespacesIn(pid: number): string[] {
   const kinds = ["mnt", "net", "pid", "user", "uts"];
-  return orIfGone(() => kinds.map((kind) => fs.readlinkSync(`/proc/${pid}/ns/${kind}`)), []);
+  return attempt(() => kinds.map((kind) => fs.readlinkSync(`/proc/${pid}/ns/${kind}`))) ?? [];
 }
 
 /** State of a listening socket in the kernel's table. */

@@ -1,4 +1,5 @@
 import * as fs from "node:fs";
+import { attempt } from "../../../lib/contracts/attempt";
 
 /** Environment variable that marks a command. All its processes inherit it, as they would inherit a control group. */
 export const FAMILY_VARIABLE = "REHEARSAL_COMMAND";
@@ -31,7 +32,7 @@ function lookForFamily({ entering, mark, adopter }: Command): number[] {
   // afterwards, because a process may be adopted meanwhile
   const adopted = childrenOf(adopter).filter(
     // one whose environment is empty, or cannot be read while it executes another program, is recognised by its session
-    (pid) => statOf(pid)?.session === entering || markOf(pid) === mark,
+    (pid) => sessionOf(pid) === entering || markOf(pid) === mark,
   );
   return [...new Set([...own, ...descendantsOf(adopted)])].filter(isRunning);
 }
@@ -43,7 +44,7 @@ export function descendantsOf(pids: readonly number[]): number[] {
 
 /** Whether a process exists, and is no zombie. */
 export function isRunning(pid: number): boolean {
-  return (statOf(pid)?.state ?? "Z") !== "Z";
+  return (statFields(pid)[0] ?? "Z") !== "Z";
 }
 
 /**
@@ -62,8 +63,8 @@ export function signalProcess(pid: number, signal: NodeJS.Signals): boolean {
 
 /** The id of a process in its own PID namespace. Undefined when it is gone. */
 export function innerPidOf(pid: number): number | undefined {
-  const status = orIfGone(() => fs.readFileSync(`/proc/${pid}/status`, "utf8"), undefined);
-  return status === undefined ? undefined : Number(/^NSpid:.*\s(\d+)$/m.exec(status)?.[1]);
+  const status = processFile(pid, "status");
+  return status === "" ? undefined : Number(/^NSpid:.*\s(\d+)$/m.exec(status)?.[1]);
 }
 
 /** The nearest descendant of a process that is the first process of a PID namespace. Undefined while there is none. */
@@ -79,11 +80,10 @@ export function firstProcessBelow(pid: number): number | undefined {
 
 /** The processes that a process has started, from any of its threads, or none when it is gone. */
 export function childrenOf(pid: number): number[] {
-  const threads = `/proc/${pid}/task`;
-  return orIfGone(() => fs.readdirSync(threads), []).flatMap((thread) => {
-    const children = orIfGone(() => fs.readFileSync(`${threads}/${thread}/children`, "utf8"), "");
-    return children.trim().split(" ").filter(Boolean).map(Number);
-  });
+  const threads = attempt(() => fs.readdirSync(`/proc/${pid}/task`)) ?? [];
+  return threads
+    .flatMap((thread) => processFile(pid, `task/${thread}/children`).match(/\d+/g) ?? [])
+    .map(Number);
 }
 
 /** The command line of a process, its arguments separated by NUL; empty when it is gone. */
@@ -91,30 +91,27 @@ export function commandLineOf(pid: number): string {
   return processFile(pid, "cmdline");
 }
 
-function statOf(pid: number): { readonly state: string; readonly session: number } | undefined {
-  const stat = orIfGone(() => fs.readFileSync(`/proc/${pid}/stat`, "latin1"), undefined);
-  if (stat === undefined) return undefined;
+/** The fields of `/proc/PID/stat` from the third on, which is the state; none if the process has ended. */
+export function statFields(pid: number): string[] {
   // the name before the last parenthesis may hold anything
-  const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-  return { state: fields[0] ?? "", session: Number(fields[3]) };
+  return (
+    processFile(pid, "stat")
+      .replace(/^.*\) /s, "")
+      .match(/\S+/g) ?? []
+  );
+}
+
+function sessionOf(pid: number): number {
+  return Number(statFields(pid)[3]);
 }
 
 function markOf(pid: number): string | undefined {
-  return MARK.exec(orIfGone(() => fs.readFileSync(`/proc/${pid}/environ`, "latin1"), ""))?.[1];
+  return MARK.exec(processFile(pid, "environ"))?.[1];
 }
 
 /** A file of a process in /proc; empty if that process has ended, or belongs to another user. */
 export function processFile(pid: number, file: string): string {
-  return orIfGone(() => fs.readFileSync(`/proc/${pid}/${file}`, "utf8"), "");
-}
-
-/** Reads something of a process in /proc. Returns `otherwise` if that process has ended, or belongs to another user. */
-export function orIfGone<T>(read: () => T, otherwise: T): T {
-  try {
-    return read();
-  } catch {
-    return otherwise;
-  }
+  return attempt(() => fs.readFileSync(`/proc/${pid}/${file}`, "utf8")) ?? "";
 }
 
 /** Interval at which a command is checked for a resume after a stop, in milliseconds. */
@@ -131,10 +128,10 @@ export function followResumes(entering: number, ended: Promise<unknown>): void {
 
 /** Whether a process has a session of its own. */
 export function leadsSession(pid: number): boolean {
-  return statOf(pid)?.session === pid;
+  return sessionOf(pid) === pid;
 }
 
 /** Whether a signal has stopped a process. */
 export function isStopped(pid: number): boolean {
-  return statOf(pid)?.state === "T";
+  return statFields(pid)[0] === "T";
 }

@@ -1,4 +1,4 @@
-import { descendantsOf, processFile } from "./process-family";
+import { descendantsOf, statFields } from "./process-family";
 
 /** Ticks of the kernel's clock in a second, and bytes of a page, on simulated machines. */
 const [TICKS, PAGE] = [100, 4096];
@@ -8,14 +8,11 @@ const [TICKS, PAGE] = [100, 4096];
  * may not have.
  */
 export function processUsage(pid: number): Record<string, number> {
-  const stats = descendantsOf([pid]).flatMap((one) => {
-    const fields = processFile(one, "stat").replace(/^.*\) /s, "");
-    return fields === "" ? [] : [fields.split(" ").map(Number)];
-  });
+  const stats = descendantsOf([pid]).map(statFields);
   // the fields of proc(5), whose numbers begin with 3 after the name
   const total = (...numbers: number[]) =>
     stats
-      .flatMap((fields) => numbers.map((number) => fields[number - 3] ?? 0))
+      .flatMap((fields) => numbers.map((number) => Number(fields[number - 3] ?? 0)))
       .reduce((sum, value) => sum + value, 0);
   return {
     cpus_user_time_secs: total(14, 16) / TICKS,

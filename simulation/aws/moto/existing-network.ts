@@ -1,4 +1,4 @@
-import { type Cidr, cidrsOverlap, formatCidr, parseCidr } from "../../../lib/contracts/ipv4";
+import { type Cidr, cidrOf, cidrsOverlap, formatCidr, parseCidr } from "../../../lib/contracts/ipv4";
 import { resourcesOf, type Template } from "../../../client/stacks/template";
 
 /** An object that must exist before a stack is deployed, and the EC2 call that creates it. */
@@ -65,19 +65,14 @@ function addedTo(stack: Template, vpc: string): Cidr[] {
 
 function rangeOf(stack: Template, vpc: string): Cidr {
   const { first } = addedTo(stack, vpc)[0] ?? (parseCidr("172.31.0.0/16") as Cidr);
-  return network(first, VPC_BITS);
+  return cidrOf(first, VPC_BITS);
 }
 
 function freeRanges(stack: Template, vpc: string): Cidr[] {
   const { first, size } = rangeOf(stack, vpc);
   const added = addedTo(stack, vpc);
   const all = Array.from({ length: 2 ** (SUBNET_BITS - VPC_BITS) }, (_, index) =>
-    network(first + (index * size) / 2 ** (SUBNET_BITS - VPC_BITS), SUBNET_BITS),
+    cidrOf(first + (index * size) / 2 ** (SUBNET_BITS - VPC_BITS), SUBNET_BITS),
   );
   return all.filter((range) => !added.some((one) => cidrsOverlap(one, range)));
-}
-
-function network(address: number, prefix: number): Cidr {
-  const size = 2 ** (32 - prefix);
-  return { first: address - (address % size), size, prefix };
 }

@@ -1,4 +1,5 @@
-import { createServer, type IncomingMessage } from "node:http";
+import { json } from "node:stream/consumers";
+import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 
 import type { CloudHooks, CloudObject } from "../provider";
@@ -35,8 +36,8 @@ export async function receiveMachineReports(hooks: CloudHooks): Promise<MachineR
     return hooks.deleted?.(type, object);
   };
   const server = createServer((request, response) => {
-    read(request)
-      .then((text) => follow(JSON.parse(text) as Report))
+    json(request)
+      .then((report) => follow(report as Report))
       .catch((error: Error) => ({ error: error.message }))
       .then((result) => response.end(JSON.stringify(result ?? {})));
   });
@@ -49,10 +50,4 @@ export async function receiveMachineReports(hooks: CloudHooks): Promise<MachineR
     },
     close: () => void server.close(),
   };
-}
-
-async function read(request: IncomingMessage): Promise<string> {
-  const parts: Buffer[] = [];
-  for await (const part of request) parts.push(part as Buffer);
-  return Buffer.concat(parts).toString();
 }

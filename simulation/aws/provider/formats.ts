@@ -1,4 +1,5 @@
 import { isIPv4, isIPv6 } from "node:net";
+import { isObject, parsed } from "../../../lib/contracts/attempt";
 
 import { formatCidr, parseCidr } from "../../../lib/contracts/ipv4";
 
@@ -58,10 +59,5 @@ function firstOfNetwork(value: string): string | undefined {
 }
 
 function isJsonObject(value: string): boolean {
-  try {
-    const parsed: unknown = JSON.parse(value);
-    return typeof parsed === "object" && parsed !== null && !Array.isArray(parsed);
-  } catch {
-    return false;
-  }
+  return isObject(parsed(value));
 }

@@ -2,6 +2,7 @@ import * as fs from "node:fs";
 import { createInterface } from "node:readline";
 import type { Duplex } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
+import { parsed } from "../../../lib/contracts/attempt";
 import { COMMAND_ENV, type LabCommandResult, type MachineAccess } from "../machine-access";
 
 /** The line that `init` prints at each boot. */
@@ -96,12 +97,8 @@ export class GuestAgent implements MachineAccess {
 
   /** A reboot may cut an answer off. The next one then continues its line. */
   private take(line: string): void {
-    try {
-      const response = JSON.parse(line.slice(Math.max(line.lastIndexOf('{"return":'), 0))) as GuestResponse;
-      this.waiting.get(response.id)?.(response);
-    } catch {
-      // nobody waits for the answers of an earlier boot
-    }
+    const response = parsed<GuestResponse>(line.slice(Math.max(line.lastIndexOf('{"return":'), 0)));
+    if (response !== undefined) this.waiting.get(response.id)?.(response);
   }
 
   private countBoots(): number {

@@ -1,6 +1,7 @@
 import * as dgram from "node:dgram";
 import * as net from "node:net";
 import * as packet from "dns-packet";
+import { attempt } from "../../../lib/contracts/attempt";
 import type { DnsConfig } from "./config";
 import type { Records } from "./records";
 
@@ -109,11 +110,7 @@ function queryResolver(resolver: string, message: Buffer, timeoutMs: number): Pr
 
 /** Reads a message; undefined if it is damaged. */
 export function decode(message: Buffer): packet.Packet | undefined {
-  try {
-    return packet.decode(message);
-  } catch {
-    return undefined;
-  }
+  return attempt(() => packet.decode(message));
 }
 
 /** The answer to a query, with a response code. */

@@ -1,6 +1,7 @@
 import * as fs from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import * as path from "node:path";
+import { attempt } from "../../../lib/contracts/attempt";
 
 /** A tag that stands for every tag and digest of an image. */
 export const ANY_TAG = "any";
@@ -134,9 +135,5 @@ function refuse(request: IncomingMessage, response: ServerResponse, code: string
 
 /** The path of a URL without its escapes; undefined if one is malformed. */
 export function decoded(text: string): string | undefined {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return undefined;
-  }
+  return attempt(() => decodeURIComponent(text));
 }

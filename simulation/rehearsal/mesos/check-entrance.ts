@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
-import { childrenOf, descendantsOf, leadsSession, orIfGone } from "../../aws/account/process-family";
+import { attempt } from "../../../lib/contracts/attempt";
+import { childrenOf, descendantsOf, leadsSession } from "../../aws/account/process-family";
 import type { Argv } from "../../mesos/task/task-command";
 
 /** Whether the process that stands in for the executor has started its child. Mesos makes no check before that. */
@@ -29,5 +30,5 @@ export function checkEntrance(executor: number, hasOwnPids = true): Argv {
 }
 
 function linkOf(pid: number, name: string): string | undefined {
-  return orIfGone(() => fs.readlinkSync(`/proc/${pid}/${name}`), undefined);
+  return attempt(() => fs.readlinkSync(`/proc/${pid}/${name}`));
 }

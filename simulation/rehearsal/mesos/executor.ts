@@ -1,6 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { attempt } from "../../../lib/contracts/attempt";
 import { MESSAGES } from "../../mesos/messages";
 import { killedEarly, launchFailure, memoryExceeded, type StatusUpdate } from "../../mesos/status-update";
 import { typeOf } from "../../mesos/task/health-check";
@@ -151,11 +152,8 @@ export class Executor {
   /** Appends to the task's standard error. */
   private log(text: string): void {
     const { machine, framework, task } = this.options;
-    try {
-      fs.appendFileSync(path.join(machine.root, sandboxOf(framework, task), "stderr"), text);
-    } catch {
-      // the folder is removed with the machine
-    }
+    // the folder is removed with the machine
+    attempt(() => fs.appendFileSync(path.join(machine.root, sandboxOf(framework, task), "stderr"), text));
   }
 
   private async runOutOfMemory(run: TaskRun): Promise<void> {

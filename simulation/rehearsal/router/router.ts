@@ -4,6 +4,7 @@ import * as fs from "node:fs";
 import * as http from "node:http";
 import type { Socket } from "node:net";
 import * as path from "node:path";
+import { attempt } from "../../../lib/contracts/attempt";
 import type { Machine } from "../machine";
 import type { StandIn } from "../stand-in/stand-ins";
 import { NO_HTTP2 } from "./advice";
@@ -140,11 +141,7 @@ export class Router {
   }
 
   private read(file: string, folder = RUN): string | undefined {
-    try {
-      return fs.readFileSync(path.join(this.machine.root, folder, file), "utf8");
-    } catch {
-      return undefined;
-    }
+    return attempt(() => fs.readFileSync(path.join(this.machine.root, folder, file), "utf8"));
   }
 
   private serve(request: http.IncomingMessage, response: http.ServerResponse): void {

@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { attempt } from "../../../lib/contracts/attempt";
 import { Machine } from "../machine";
 import { hostPath } from "../machine-path";
 import { interpretUnit } from "./interpret-unit";
@@ -66,11 +67,8 @@ export class Supervisor {
 
   /** Whether a unit's files have changed since they were read. */
   public needsReload(service: Service): boolean {
-    try {
-      return JSON.stringify(this.read(service.definition.name)) !== JSON.stringify(service.definition);
-    } catch {
-      return true;
-    }
+    const stored = attempt(() => this.read(service.definition.name));
+    return JSON.stringify(stored) !== JSON.stringify(service.definition);
   }
 
   /**

@@ -2,7 +2,7 @@
 import * as fs from "node:fs";
 import * as net from "node:net";
 import type { Answer } from "dns-packet";
-import { orIfGone } from "../../aws/account/process-family";
+import { attempt } from "../../../lib/contracts/attempt";
 import { decode, encode, NXDOMAIN } from "../../mesos/dns/dns-server";
 
 /** Time to live of the names of an agent and of an application, in seconds: `--local-ttl` of the real ones. */
@@ -68,6 +68,6 @@ function isOwn(server: NameServer, name: string): boolean {
 
 /** The fields of each line of a file. */
 function read({ folder }: NameServer, file: string, separator: string | RegExp): string[][] {
-  const text = orIfGone(() => fs.readFileSync(`${folder}/${file}`, "utf8"), "");
+  const text = attempt(() => fs.readFileSync(`${folder}/${file}`, "utf8")) ?? "";
   return (text.match(/.+/g) ?? []).map((line) => line.split(separator));
 }

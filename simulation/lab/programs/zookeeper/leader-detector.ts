@@ -1,3 +1,4 @@
+import { parsed } from "../../../../lib/contracts/attempt";
 import { reportDelay } from "./delay-line";
 import { leadingNode, MasterInfo } from "./master-info";
 import type { ZkUrl } from "./zk-url";
@@ -38,9 +39,5 @@ export function detectLeader(
 
 /** Reads the info of a master. If its node is already gone, there is no leader until the next change. */
 async function readInfo(zoo: Zoo, node: string): Promise<MasterInfo | undefined> {
-  try {
-    return JSON.parse(await zoo.read(node)) as MasterInfo;
-  } catch {
-    return undefined;
-  }
+  return parsed<MasterInfo>(await zoo.read(node).catch(() => undefined));
 }

@@ -2,7 +2,7 @@ import * as fs from "node:fs";
 import * as http from "node:http";
 import * as net from "node:net";
 import * as path from "node:path";
-import { orIfGone } from "../../../aws/account/process-family";
+import { attempt } from "../../../../lib/contracts/attempt";
 import { respondAsAgent } from "../../../mesos/http/agent-api";
 import {
   ApiResponse,
@@ -127,11 +127,10 @@ export class ApiServer {
     const machine = this.cluster.agentAt(address);
     if (agent === undefined || machine === undefined) return NOT_FOUND;
     if (request.url === "/monitor/statistics") return jsonResponse(this.cluster.statisticsOn(machine));
-    if (request.url === REPORT_PATH)
-      return orIfGone<ApiResponse>(
-        () => ({ status: 200, body: fs.readFileSync(`${machine.root}${PROTECTION}/refused`) }),
-        NOT_FOUND,
-      );
+    if (request.url === REPORT_PATH) {
+      const body = attempt(() => fs.readFileSync(`${machine.root}${PROTECTION}/refused`));
+      return body === undefined ? NOT_FOUND : { status: 200, body };
+    }
     const running = tasksOn(this.cluster.state, agent.id).filter(isLive);
     const frameworks = [
       ...agentFrameworksJson(this.cluster.state, agent.id),

@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { attempt } from "../../../../../lib/contracts/attempt";
 import { amount, resourcesOf } from "../../../../mesos/resources";
 import { memoryLimitOf, type TaskInfo } from "../../../../mesos/task-info";
 import { log } from "../program";
@@ -79,11 +80,8 @@ export class Cgroup {
   /** Removes it, if no process is left in it. */
   public remove(): void {
     for (const directory of [path.join(this.directory, "leaf"), this.directory]) {
-      try {
-        fs.rmdirSync(directory);
-      } catch {
-        // it does not exist, or the kernel has not removed the last process yet: nothing depends on it
-      }
+      // it may not exist, or the kernel may not have removed the last process yet: nothing depends on it
+      attempt(() => fs.rmdirSync(directory));
     }
   }
 

@@ -1,6 +1,7 @@
 import { ChildProcess, spawn } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { attempt } from "../../../../../lib/contracts/attempt";
 import { eventually } from "../../../../aws/account/eventually";
 import { childrenOf, isRunning } from "../../../../aws/account/process-family";
 import type { Outcome } from "../../../../mesos/status-update";
@@ -63,12 +64,9 @@ export class ContainerProcess implements TaskProcess {
 
   /** Sends a signal to the command. SIGKILL goes to the whole process group, which contains everything in the container. */
   private signal(signal: NodeJS.Signals): void {
-    try {
-      const target = signal === "SIGKILL" && this.child.pid !== undefined ? -this.child.pid : this.first;
-      if (target !== undefined) process.kill(target, signal);
-    } catch {
-      // it has ended already
-    }
+    const target = signal === "SIGKILL" && this.child.pid !== undefined ? -this.child.pid : this.first;
+    // it may have ended already
+    if (target !== undefined) attempt(() => process.kill(target, signal));
   }
 
   /** Process id of the container's first process, which is a child of the process that created its namespaces. */

@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { createSocket } from "node:dgram";
 import * as fs from "node:fs";
+import { attempt } from "../../../../../lib/contracts/attempt";
 import type { FirewallOptions } from "./firewall";
 
 /** The containers' bridge, and its port to the other machines. */
@@ -60,11 +61,8 @@ export class Overlay {
 
   /** Removes a peer from the tunnel. */
   public unlink(address: string): void {
-    try {
-      run("bridge", "fdb", "delete", EVERY_MAC, "dev", TUNNEL, "dst", address);
-    } catch {
-      // it was not there
-    }
+    // it may not be there
+    attempt(() => run("bridge", "fdb", "delete", EVERY_MAC, "dev", TUNNEL, "dst", address));
   }
 
   /** Sends a packet to all peers, so that routers between them keep the way back open. */

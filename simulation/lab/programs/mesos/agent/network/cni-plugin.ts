@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { spawn } from "node:child_process";
 import { text } from "node:stream/consumers";
 import type { CniConfig } from "./cni-config";
@@ -56,12 +57,8 @@ async function run({ container, namespace, config, pluginDirs }: Attachment, com
       PATH: `${pluginDirs}:${process.env.PATH}`,
     },
   });
-  const failed = new Promise<never>((_, reject) => child.on("error", reject));
-  const closed = new Promise<number | null>((resolve) => child.on("close", resolve));
+  const closed = once(child, "close") as Promise<[number | null]>;
   child.stdin.on("error", () => undefined).end(JSON.stringify(config));
-  const [stdout, stderr, code] = await Promise.race([
-    Promise.all([text(child.stdout), text(child.stderr), closed]),
-    failed,
-  ]);
+  const [stdout, stderr, [code]] = await Promise.all([text(child.stdout), text(child.stderr), closed]);
   return { code, stdout, stderr };
 }
