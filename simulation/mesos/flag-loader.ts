@@ -4,9 +4,9 @@ import { MESSAGES } from "./messages";
 import { UsageError } from "./usage-error";
 
 /** One flag of a program, and how its value is read. */
-export interface FlagDefinition {
+export interface FlagDefinition<Value = unknown> {
   /** Converts the text of the value. */
-  readonly read: (text: string) => unknown;
+  readonly read: (text: string) => Value;
   readonly boolean?: boolean;
   /**
    * Treatment of paths. `file`: the value is the path itself, with or without `file://`. `bare`: the value is the
@@ -22,6 +22,11 @@ export interface FlagDefinition {
 /** The flags of a program by their names. */
 export type FlagTable = Readonly<Record<string, FlagDefinition>>;
 
+/** The values of a table's flags; those that are not given are undefined. */
+export type FlagValues<Table extends FlagTable> = {
+  readonly [Name in keyof Table]?: ReturnType<Table[Name]["read"]>;
+};
+
 /** Sources of the flags' values. */
 export interface FlagSource {
   readonly args: readonly string[];
@@ -32,22 +37,24 @@ export interface FlagSource {
 }
 
 /** A flag with any text as its value. */
-export const TEXT: FlagDefinition = { read: (value) => value };
+export const TEXT: FlagDefinition<string> = { read: (value) => value };
 
 /** A flag that is on or off: `--x`, `--no-x`, `--x=true`. */
-export const BOOLEAN: FlagDefinition = { read: readBoolean, boolean: true };
+export const BOOLEAN: FlagDefinition<boolean> = { read: readBoolean, boolean: true };
 
 /** A flag whose value is the name of a file or directory. */
-export const PATH: FlagDefinition = { read: (value) => value, path: "file" };
+export const PATH: FlagDefinition<string> = { read: (value) => value, path: "file" };
 
 /** A flag with items between commas. */
-export const LIST: FlagDefinition = { read: (value) => value.split(",").filter((item) => item !== "") };
+export const LIST: FlagDefinition<readonly string[]> = {
+  read: (value) => value.split(",").filter((item) => item !== ""),
+};
 
 /** A flag whose value is JSON. */
 export const JSON_TEXT: FlagDefinition = { read: parseJson };
 
 /** A flag whose value is a duration, converted to seconds. */
-export const DURATION: FlagDefinition = { read: parseDuration };
+export const DURATION: FlagDefinition<number> = { read: parseDuration };
 
 /**
  * Reads a command line as all programs of Mesos do. Words that are not flags are skipped, `--` ends the flags, and a

@@ -2,6 +2,7 @@ import {
   BOOLEAN,
   DURATION,
   FlagTable,
+  FlagValues,
   JSON_TEXT,
   LIST,
   loadFlags as load,
@@ -10,10 +11,10 @@ import {
 } from "../flag-loader";
 import { jsonType, parseJson } from "../json-value";
 import { MESSAGES } from "../messages";
-import { TaskInfo, toTaskInfo } from "../task-info";
+import { toTaskInfo } from "../task-info";
 import { UsageError } from "../usage-error";
 
-const FLAGS: FlagTable = {
+const FLAGS = {
   help: BOOLEAN,
   master: TEXT,
   task: { read: (value) => toTaskInfo(parseJson(value)), path: "bare" },
@@ -44,32 +45,10 @@ const FLAGS: FlagTable = {
   content_type: TEXT,
   tty: BOOLEAN,
   partition_aware: BOOLEAN,
-};
+} satisfies FlagTable;
 
 /** The flags of a command line; missing ones are undefined. */
-export interface Flags {
-  readonly help?: boolean;
-  readonly master?: string;
-  readonly task?: TaskInfo;
-  readonly task_group?: unknown;
-  readonly name?: string;
-  readonly shell?: boolean;
-  readonly command?: string;
-  readonly env?: Readonly<Record<string, string>>;
-  readonly resources?: string;
-  readonly appc_image?: string;
-  readonly docker_image?: string;
-  readonly containerizer?: string;
-  /** Seconds. */
-  readonly kill_after?: number;
-  readonly checkpoint?: boolean;
-  readonly partition_aware?: boolean;
-  readonly role?: string;
-  readonly networks?: readonly string[];
-  readonly volumes?: unknown;
-  readonly principal?: string;
-  readonly secret?: string;
-}
+export type Flags = FlagValues<typeof FLAGS>;
 
 /**
  * Reads mesos-execute's command line.

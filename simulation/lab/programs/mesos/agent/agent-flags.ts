@@ -1,7 +1,17 @@
 import * as fs from "node:fs";
-import { BOOLEAN, DURATION, FlagTable, JSON_TEXT, LIST, PATH, TEXT } from "../../../../mesos/flag-loader";
+import {
+  BOOLEAN,
+  DURATION,
+  FlagDefinition,
+  FlagTable,
+  FlagValues,
+  JSON_TEXT,
+  LIST,
+  PATH,
+  TEXT,
+} from "../../../../mesos/flag-loader";
 import { parseResources } from "../../../../mesos/resources";
-import { Acls, readAcls } from "../acls";
+import { readAcls } from "../acls";
 import { Fatal, programFlags } from "../program";
 
 /** Rules for removing unused images, in the format of `--image_gc_config`. */
@@ -16,7 +26,7 @@ export interface ImageGcConfig {
 const PROGRAMS = __dirname;
 
 /** Flags of the real mesos-agent, limited to those that are used in practice. */
-const AGENT_FLAGS: FlagTable = {
+const AGENT_FLAGS = {
   acls: { read: readAcls },
   advertise_ip: TEXT,
   advertise_port: TEXT,
@@ -25,7 +35,8 @@ const AGENT_FLAGS: FlagTable = {
   authenticate_http_executors: BOOLEAN,
   authenticate_http_readonly: BOOLEAN,
   authenticate_http_readwrite: BOOLEAN,
-  bounding_capabilities: JSON_TEXT,
+  /** All capabilities that a task may have. */
+  bounding_capabilities: JSON_TEXT as FlagDefinition<{ readonly capabilities: readonly string[] }>,
   cgroups_enable_cfs: BOOLEAN,
   cgroups_hierarchy: TEXT,
   cgroups_limit_swap: BOOLEAN,
@@ -37,9 +48,10 @@ const AGENT_FLAGS: FlagTable = {
   docker_config: TEXT,
   docker_registry: TEXT,
   docker_store_dir: PATH,
+  /** Path of the executors' socket, or `systemd:` and the name of one that systemd passes. */
   domain_socket_location: TEXT,
   enforce_container_disk_quota: BOOLEAN,
-  executor_environment_variables: JSON_TEXT,
+  executor_environment_variables: JSON_TEXT as FlagDefinition<Readonly<Record<string, string>>>,
   executor_registration_timeout: DURATION,
   executor_reregistration_timeout: DURATION,
   executor_shutdown_grace_period: DURATION,
@@ -53,11 +65,11 @@ const AGENT_FLAGS: FlagTable = {
   http_command_executor: BOOLEAN,
   http_credentials: PATH,
   http_executor_domain_sockets: BOOLEAN,
-  image_gc_config: JSON_TEXT,
+  image_gc_config: JSON_TEXT as FlagDefinition<ImageGcConfig>,
   image_providers: LIST,
   image_provisioner_backend: TEXT,
   ip: TEXT,
-  isolation: { read: (value) => value.trim().split(",") },
+  isolation: { read: (value): readonly string[] => value.trim().split(",") },
   jwt_secret_key: PATH,
   launcher: TEXT,
   launcher_dir: { ...PATH, default: PROGRAMS },
@@ -84,49 +96,10 @@ const AGENT_FLAGS: FlagTable = {
   version: BOOLEAN,
   work_dir: PATH,
   zk_session_timeout: DURATION,
-};
+} satisfies FlagTable;
 
 /** Values of an agent's flags. */
-export interface AgentFlags {
-  readonly acls?: Acls;
-  readonly attributes?: string;
-  readonly authenticate_http_readonly?: boolean;
-  readonly authenticate_http_readwrite?: boolean;
-  /** All capabilities that a task may have. */
-  readonly bounding_capabilities?: { readonly capabilities: readonly string[] };
-  readonly cgroups_root?: string;
-  readonly containerizers?: readonly string[];
-  readonly credential?: string;
-  readonly docker_store_dir?: string;
-  /** Path of the executors' socket, or `systemd:` and the name of one that systemd passes. */
-  readonly domain_socket_location?: string;
-  /** Seconds. */
-  readonly executor_registration_timeout?: number;
-  readonly executor_environment_variables?: Readonly<Record<string, string>>;
-  /** Seconds. */
-  readonly fetcher_stall_timeout?: number;
-  readonly external_log_file?: string;
-  readonly hostname?: string;
-  readonly http_command_executor?: boolean;
-  readonly http_credentials?: string;
-  readonly http_executor_domain_sockets?: boolean;
-  readonly image_gc_config?: ImageGcConfig;
-  readonly image_providers?: readonly string[];
-  readonly ip?: string;
-  readonly isolation?: readonly string[];
-  readonly launcher?: string;
-  readonly launcher_dir?: string;
-  readonly master?: string;
-  readonly network_cni_config_dir?: string;
-  readonly network_cni_plugins_dir?: string;
-  readonly network_cni_root_dir_persist?: boolean;
-  readonly port?: number;
-  readonly reconfiguration_policy?: string;
-  readonly resources?: string;
-  readonly runtime_dir?: string;
-  readonly systemd_enable_support?: boolean;
-  readonly work_dir: string;
-}
+export type AgentFlags = FlagValues<typeof AGENT_FLAGS> & { readonly work_dir: string };
 
 /** Properties of a machine that decide whether an agent starts on it. */
 export interface AgentHost {

@@ -1,21 +1,21 @@
 import {
   BOOLEAN,
   DURATION,
-  FlagDefinition,
   FlagTable,
+  FlagValues,
   JSON_TEXT,
   LIST,
   PATH,
   TEXT,
 } from "../../../../mesos/flag-loader";
 import { parseZkUrl, ZkUrl, ZkUrlError } from "../../zookeeper/zk-url";
-import { Acls, readAcls } from "../acls";
+import { readAcls } from "../acls";
 import { Fatal, programFlags } from "../program";
 
-const NUMBER: FlagDefinition = { read: readNumber };
+const NUMBER = { read: readNumber };
 
 /** Flags of the real mesos-master, limited to those that are used in practice. */
-const MASTER_FLAGS: FlagTable = {
+const MASTER_FLAGS = {
   acls: { read: readAcls },
   advertise_ip: TEXT,
   advertise_port: TEXT,
@@ -59,35 +59,10 @@ const MASTER_FLAGS: FlagTable = {
   work_dir: PATH,
   zk: { read: (value) => value.trim() },
   zk_session_timeout: DURATION,
-};
+} satisfies FlagTable;
 
 /** Values of a master's flags. */
-export interface MasterFlags {
-  readonly acls?: Acls;
-  /** Seconds. */
-  readonly agent_ping_timeout?: number;
-  /** Seconds. */
-  readonly agent_reregister_timeout?: number;
-  readonly authenticate_agents?: boolean;
-  readonly authenticate_http_frameworks?: boolean;
-  readonly authenticate_http_readonly?: boolean;
-  readonly authenticate_http_readwrite?: boolean;
-  readonly cluster?: string;
-  readonly credentials?: string;
-  readonly external_log_file?: string;
-  readonly hostname?: string;
-  readonly http_framework_authenticators?: string;
-  readonly ip?: string;
-  readonly max_agent_ping_timeouts?: number;
-  readonly port?: number;
-  readonly quorum?: number;
-  readonly registry?: string;
-  readonly registry_fetch_timeout?: number;
-  readonly work_dir?: string;
-  readonly zk?: string;
-  /** Seconds. */
-  readonly zk_session_timeout?: number;
-}
+export type MasterFlags = FlagValues<typeof MASTER_FLAGS>;
 
 /** Reads the flags, and checks them as the real master does before it starts. */
 export function masterFlags(): { flags: MasterFlags; zk?: ZkUrl } {
