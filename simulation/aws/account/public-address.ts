@@ -1,3 +1,4 @@
+import { blocksIn } from "../provider/value";
 import type { CloudObject } from "../provider";
 import { text } from "../provider/aws/checks";
 
@@ -57,11 +58,7 @@ function targetOf(object: CloudObject, instance: string, networkInterface: strin
 
 /** Id of an instance's first network interface, from `primary_network_interface` or the older `network_interface`. */
 function firstInterfaceOf(instance: CloudObject): string | undefined {
-  const primary = blocks(instance.primary_network_interface)[0];
-  const first = blocks(instance.network_interface).find((block) => block.device_index === 0);
+  const primary = blocksIn(instance.primary_network_interface)[0];
+  const first = blocksIn(instance.network_interface).find((block) => block.device_index === 0);
   return text((primary ?? first)?.network_interface_id);
-}
-
-function blocks(value: unknown): Record<string, unknown>[] {
-  return Array.isArray(value) ? (value as Record<string, unknown>[]) : [];
 }

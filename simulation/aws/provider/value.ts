@@ -88,3 +88,8 @@ function conformNested(nested: NestedBlock, value: Value | undefined): Value {
 
 /** Values for attributes the provider computes. */
 export type Computed = Readonly<Record<string, KnownValue>>;
+
+/** The blocks in a list of them; none if the value is no list. */
+export function blocksIn(value: Value | undefined): Fields[] {
+  return isList(value) ? value.filter(isFields) : [];
+}

@@ -2,7 +2,7 @@ import type { CloudHooks } from "../hooks";
 import type { CloudObject } from "../cloud";
 import { CloudError } from "../problem";
 import type { Rules, World } from "../rules";
-import { isAbsent, isFields, isList, sameValue, UNKNOWN } from "../value";
+import { blocksIn, isAbsent, isFields, isList, sameValue, UNKNOWN } from "../value";
 import type { Fields, KnownValue, Value } from "../value";
 import { text, texts } from "./checks";
 import { INSTANCE } from "./instance";
@@ -56,7 +56,7 @@ export const AUTO_SCALING_GROUP: Rules = {
   plan: ({ prior, config, planned }) => {
     // a hook that exists loses a result that is no longer written
     if (isList(config.initial_lifecycle_hook)) {
-      planned.initial_lifecycle_hook = blocks(config.initial_lifecycle_hook).map((hook) => ({
+      planned.initial_lifecycle_hook = blocksIn(config.initial_lifecycle_hook).map((hook) => ({
         ...hook,
         default_result: hook.default_result ?? "",
       }));
@@ -82,7 +82,7 @@ export const AUTO_SCALING_GROUP: Rules = {
       (tags as Fields)[TEMPLATE_TAG] === String(template?.latest_version);
     const there = world.cloud.objects("aws_instance").filter((one) => groupOf(one) === name);
     const older = there.filter((one) => !isCurrent(one));
-    const isRefreshed = blocks(group?.instance_refresh).length > 0;
+    const isRefreshed = blocksIn(group?.instance_refresh).length > 0;
     const retained = [...there.filter(isCurrent), ...(isRefreshed ? [] : older)].slice(0, wanted);
     for (let index = retained.length; template !== undefined && index < wanted; index++) {
       await launch(group as CloudObject, template, index, world, hooks);
@@ -117,7 +117,7 @@ async function launch(
 ): Promise<void> {
   const subnets = texts(group.vpc_zone_identifier);
   const network = first(template.network_interfaces);
-  const own = blocks(template.tag_specifications).find(
+  const own = blocksIn(template.tag_specifications).find(
     ({ resource_type: type }) => type === "instance",
   )?.tags;
   const tags: Fields = {
@@ -145,9 +145,5 @@ async function launch(
 }
 
 function first(value: Value | undefined): Fields | undefined {
-  return blocks(value)[0];
-}
-
-function blocks(value: Value | undefined): Fields[] {
-  return isList(value) ? (value as readonly Value[]).filter(isFields) : [];
+  return blocksIn(value)[0];
 }

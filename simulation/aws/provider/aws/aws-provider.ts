@@ -2,8 +2,8 @@ import type { Problem } from "../problem";
 import type { ProviderDefinition } from "../provider-definition";
 import { recordedRules } from "../recorded-rules";
 import type { Rules, Settings } from "../rules";
-import { isFields, isList, UNKNOWN } from "../value";
-import type { Fields, Value } from "../value";
+import { blocksIn, UNKNOWN } from "../value";
+import type { Fields } from "../value";
 import { text } from "./checks";
 import { AUTO_SCALING_GROUP, LAUNCH_TEMPLATE } from "./auto-scaling";
 import { completeAwsPlan } from "./common-plan";
@@ -96,7 +96,9 @@ function configure(config: Fields): Settings | readonly Problem[] {
     return [{ summary: "Missing region", detail, attribute: "region" }];
   }
   const problem = wrongKeys(config);
-  return problem === undefined ? { region, defaultTags: defaultTags(config.default_tags) } : [problem];
+  return problem === undefined
+    ? { region, defaultTags: blocksIn(config.default_tags)[0]?.tags ?? null }
+    : [problem];
 }
 
 /**
@@ -120,9 +122,4 @@ function wrongKeys(config: Fields): Problem | undefined {
       "Retrieving AWS account details: validating provider credentials: retrieving caller identity from STS",
     detail: "api error InvalidClientTokenId: The security token included in the request is invalid.",
   };
-}
-
-function defaultTags(blocks: Value | undefined): Value {
-  const block = isList(blocks) ? blocks.find(isFields) : undefined;
-  return block?.tags ?? null;
 }

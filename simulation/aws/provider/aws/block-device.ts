@@ -1,4 +1,4 @@
-import { isFields } from "../value";
+import { blocksIn, isFields } from "../value";
 import type { Fields, KnownValue, Value } from "../value";
 import type { World } from "../rules";
 import { text } from "./checks";
@@ -6,8 +6,7 @@ import { arn, newId } from "./naming";
 
 /** Values that AWS sets for the volumes of a new instance. */
 export function volumes(blocks: Value | undefined, deviceName: string, world: World): KnownValue[] {
-  const wanted = Array.isArray(blocks) ? (blocks as readonly Value[]).filter(isFields) : [];
-  return wanted.map((block) => volume(block, deviceName, world));
+  return blocksIn(blocks).map((block) => volume(block, deviceName, world));
 }
 
 /** @see https://docs.aws.amazon.com/ebs/latest/userguide/general-purpose.html */

@@ -1,23 +1,19 @@
 import { CloudError } from "../problem";
-import type { World } from "../rules";
+import type { Rules } from "../rules";
 import type { KnownValue, Value } from "../value";
-import type { CloudObject } from "../cloud";
 
-/** Refuses an action while another object refers to this one. `uses` lists the types and attributes that may refer to it. */
+/** A rule that refuses to remove an object while another one refers to it. `uses` lists the types and attributes that may refer to it. */
 export function refuseWhileUsed(
-  world: World,
-  object: CloudObject,
   uses: readonly (readonly [type: string, attribute: string])[],
-  refusal: CloudError,
-): void {
-  for (const [type, attribute] of uses) {
-    if (world.cloud.objects(type).some((other) => names(other[attribute], object.id))) throw refusal;
-  }
-}
-
-/** AWS's error for the removal of an object on which others depend. */
-export function dependencyViolation(message: string): CloudError {
-  return new CloudError("DependencyViolation", message);
+  message: (id: string) => string,
+  code = "DependencyViolation",
+): NonNullable<Rules["remove"]> {
+  return ({ id }, { cloud }) => {
+    const isUsed = uses.some(([type, attribute]) =>
+      cloud.objects(type).some((other) => names(other[attribute], id)),
+    );
+    if (isUsed) throw new CloudError(code, message(id));
+  };
 }
 
 /** Whether a value is the id, or a list that contains it. */

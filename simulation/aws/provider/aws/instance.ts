@@ -1,8 +1,8 @@
 import type { CloudObject } from "../cloud";
 import { CloudError } from "../problem";
 import type { Change, Rules, World } from "../rules";
-import { type Computed, isFields, isList, sameValue, UNKNOWN } from "../value";
-import type { Fields, Value } from "../value";
+import { blocksIn, type Computed, sameValue, UNKNOWN } from "../value";
+import type { Fields } from "../value";
 import { elasticAddress, freeAddress, freePublicAddress, refuseAddresses, vpcOf } from "./addresses";
 import { volumes } from "./block-device";
 import { text, texts } from "./checks";
@@ -49,7 +49,7 @@ function planUpdate(change: Change): string[] {
 
 /** `spot` if the object is a spot instance. */
 export function marketOf({ instance_market_options: options }: Fields): string | undefined {
-  return isList(options) ? text(options.find(isFields)?.market_type) : undefined;
+  return text(blocksIn(options)[0]?.market_type);
 }
 
 function launch(object: Fields, world: World): Computed {
@@ -80,8 +80,8 @@ function launch(object: Fields, world: World): Computed {
 
 /** Attributes that an instance takes over from an existing interface. */
 function chosenInterface(object: Fields, world: World): Computed | undefined {
-  const blocks: (Value | undefined)[] = [object.primary_network_interface, object.network_interface];
-  const id = text(blocks.filter(isList).flat().find(isFields)?.network_interface_id);
+  const [block] = [object.primary_network_interface, object.network_interface].flatMap(blocksIn);
+  const id = text(block?.network_interface_id);
   if (id === undefined) return undefined;
   if (attachedInstance(id, world) !== undefined) {
     throw new CloudError("InvalidNetworkInterface.InUse", `Interface: [${id}] in use.`);
@@ -153,7 +153,7 @@ function found(object: CloudObject, world: World): Computed {
 /** @see https://docs.aws.amazon.com/ebs/latest/userguide/modify-volume-requirements.html */
 function refuseSmallerVolume(before: CloudObject, after: Fields): void {
   const [size, wanted] = [before, after].map(({ root_block_device: blocks }) => {
-    const root = isList(blocks) ? blocks.find(isFields) : undefined;
+    const root = blocksIn(blocks)[0];
     return typeof root?.volume_size === "number" ? root.volume_size : undefined;
   });
   if (size === undefined || wanted === undefined || wanted >= size) return;

@@ -3,7 +3,7 @@ import { CloudError } from "../problem";
 import type { Rules, World } from "../rules";
 import type { Fields } from "../value";
 import { vpcOf } from "./addresses";
-import { dependencyViolation, text } from "./checks";
+import { text } from "./checks";
 import { identity } from "./naming";
 
 /** @see https://registry.terraform.io/providers/hashicorp/aws/latest/docs/resources/internet_gateway */
@@ -15,7 +15,8 @@ export const INTERNET_GATEWAY: Rules = {
   remove: (object, world) => {
     const vpc = text(object.vpc_id);
     if (vpc === undefined || !hasPublicAddress(vpc, world)) return;
-    throw dependencyViolation(
+    throw new CloudError(
+      "DependencyViolation",
       `Network ${vpc} has some mapped public address(es). Please unmap those public address(es) before detaching the gateway.`,
     );
   },

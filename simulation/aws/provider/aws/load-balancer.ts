@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 
 import { CloudError } from "../problem";
 import type { Rules, World } from "../rules";
-import { type Computed, isFields, isList } from "../value";
+import { blocksIn, type Computed } from "../value";
 import type { Fields, Value } from "../value";
 import { vpcOf } from "./addresses";
 import { text, texts } from "./checks";
@@ -185,8 +185,7 @@ function tlsOf({ protocol, ssl_policy }: Fields): Computed {
 }
 
 function targetGroups({ default_action }: Fields): Value[] {
-  const actions: readonly Value[] = isList(default_action) ? default_action : [];
-  return actions.filter(isFields).flatMap(({ target_group_arn }) => target_group_arn ?? []);
+  return blocksIn(default_action).flatMap(({ target_group_arn }) => target_group_arn ?? []);
 }
 
 /** Id and ARN of a resource of load balancing. Both are the same. */

@@ -1,7 +1,6 @@
 import { randomBytes } from "node:crypto";
 
 import type { CloudObject } from "../cloud";
-import { CloudError } from "../problem";
 import type { Change, Rules, World } from "../rules";
 import { sameValue, UNKNOWN } from "../value";
 import type { Fields } from "../value";
@@ -38,13 +37,11 @@ export const NETWORK_INTERFACE: Rules = {
     refuseForeignGroups(texts(after.security_groups), vpcOf(text(after.subnet_id), world), world);
     return { ...addressAttributes(texts(after.private_ips), world), ...ipv6Addresses(after, world) };
   },
-  remove: (object, world) => {
-    const refusal = new CloudError(
-      "InvalidParameterValue",
-      `Network interface '${object.id}' is currently in use.`,
-    );
-    refuseWhileUsed(world, object, [["aws_instance", "primary_network_interface_id"]], refusal);
-  },
+  remove: refuseWhileUsed(
+    [["aws_instance", "primary_network_interface_id"]],
+    (id) => `Network interface '${id}' is currently in use.`,
+    "InvalidParameterValue",
+  ),
 };
 
 /**

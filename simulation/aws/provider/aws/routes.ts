@@ -4,7 +4,7 @@ import { CloudError } from "../problem";
 import type { Rules, World } from "../rules";
 import type { Fields } from "../value";
 import { vpcOf } from "./addresses";
-import { dependencyViolation, refuseWhileUsed, text } from "./checks";
+import { refuseWhileUsed, text } from "./checks";
 import { identity, newId } from "./naming";
 
 const DESTINATIONS = ["destination_cidr_block", "destination_ipv6_cidr_block", "destination_prefix_list_id"];
@@ -12,13 +12,10 @@ const DESTINATIONS = ["destination_cidr_block", "destination_ipv6_cidr_block", "
 /** @see https://registry.terraform.io/providers/hashicorp/aws/latest/docs/resources/route_table */
 export const ROUTE_TABLE: Rules = {
   create: (_, world) => identity("rtb", "route-table", world),
-  remove: (object, world) =>
-    refuseWhileUsed(
-      world,
-      object,
-      [["aws_route_table_association", "route_table_id"]],
-      dependencyViolation(`The routeTable '${object.id}' has dependencies and cannot be deleted.`),
-    ),
+  remove: refuseWhileUsed(
+    [["aws_route_table_association", "route_table_id"]],
+    (id) => `The routeTable '${id}' has dependencies and cannot be deleted.`,
+  ),
 };
 
 /** @see https://registry.terraform.io/providers/hashicorp/aws/latest/docs/resources/route */

@@ -1,7 +1,7 @@
 import { CloudError } from "../problem";
 import type { Rules, World } from "../rules";
 import type { Fields } from "../value";
-import { dependencyViolation, refuseWhileUsed, text } from "./checks";
+import { refuseWhileUsed, text } from "./checks";
 import { ACCOUNT, arn, identity, newId, newName } from "./naming";
 
 /** @see https://registry.terraform.io/providers/hashicorp/aws/latest/docs/resources/security_group */
@@ -13,20 +13,16 @@ export const SECURITY_GROUP: Rules = {
     refuseName(name, object, world);
     return { ...identity("sg", "security-group", world), name };
   },
-  remove: (object, world) => {
-    refuseWhileUsed(
-      world,
-      object,
-      [
-        ["aws_instance", "vpc_security_group_ids"],
-        ["aws_lb", "security_groups"],
-        ["aws_network_interface", "security_groups"],
-        ["aws_vpc_security_group_ingress_rule", "referenced_security_group_id"],
-        ["aws_vpc_security_group_egress_rule", "referenced_security_group_id"],
-      ],
-      dependencyViolation(`resource ${object.id} has a dependent object`),
-    );
-  },
+  remove: refuseWhileUsed(
+    [
+      ["aws_instance", "vpc_security_group_ids"],
+      ["aws_lb", "security_groups"],
+      ["aws_network_interface", "security_groups"],
+      ["aws_vpc_security_group_ingress_rule", "referenced_security_group_id"],
+      ["aws_vpc_security_group_egress_rule", "referenced_security_group_id"],
+    ],
+    (id) => `resource ${id} has a dependent object`,
+  ),
 };
 
 /**

@@ -1,7 +1,7 @@
 import { CloudError } from "../problem";
 import type { Rules, World } from "../rules";
 import type { Fields } from "../value";
-import { dependencyViolation, refuseWhileUsed, text } from "./checks";
+import { refuseWhileUsed, text } from "./checks";
 import { type Cidr, cidrsOverlap, cidrContains, parseCidr } from "../../../../lib/contracts/ipv4";
 import { refuseSubnetRange } from "./ipv6";
 import { identity } from "./naming";
@@ -24,18 +24,15 @@ export const SUBNET: Rules = {
     refuseSubnetRange(after, world);
     return {};
   },
-  remove: (object, world) =>
-    refuseWhileUsed(
-      world,
-      object,
-      [
-        ["aws_network_interface", "subnet_id"],
-        ["aws_instance", "subnet_id"],
-        ["aws_lb", "subnets"],
-        ["aws_nat_gateway", "subnet_id"],
-      ],
-      dependencyViolation(`The subnet '${object.id}' has dependencies and cannot be deleted.`),
-    ),
+  remove: refuseWhileUsed(
+    [
+      ["aws_network_interface", "subnet_id"],
+      ["aws_instance", "subnet_id"],
+      ["aws_lb", "subnets"],
+      ["aws_nat_gateway", "subnet_id"],
+    ],
+    (id) => `The subnet '${id}' has dependencies and cannot be deleted.`,
+  ),
 };
 
 function zoneOf(object: Fields, { region }: World): string {

@@ -1,6 +1,6 @@
 import { CloudError } from "../problem";
 import type { Rules } from "../rules";
-import { dependencyViolation, refuseWhileUsed, text } from "./checks";
+import { refuseWhileUsed, text } from "./checks";
 import { planVpcRange, vpcRange } from "./ipv6";
 import { identity, newId } from "./naming";
 
@@ -23,16 +23,13 @@ export const VPC: Rules = {
     };
   },
   update: (_, after, world) => vpcRange(after, world),
-  remove: (object, world) =>
-    refuseWhileUsed(
-      world,
-      object,
-      [
-        ["aws_subnet", "vpc_id"],
-        ["aws_internet_gateway", "vpc_id"],
-        ["aws_route_table", "vpc_id"],
-        ["aws_security_group", "vpc_id"],
-      ],
-      dependencyViolation(`The vpc '${object.id}' has dependencies and cannot be deleted.`),
-    ),
+  remove: refuseWhileUsed(
+    [
+      ["aws_subnet", "vpc_id"],
+      ["aws_internet_gateway", "vpc_id"],
+      ["aws_route_table", "vpc_id"],
+      ["aws_security_group", "vpc_id"],
+    ],
+    (id) => `The vpc '${id}' has dependencies and cannot be deleted.`,
+  ),
 };
