@@ -1,6 +1,7 @@
 import {
   type Cidr,
   cidrContains,
+  cidrOf,
   formatAddress,
   formatCidr,
   parseAddress,
@@ -78,7 +79,7 @@ export class HostAddresses {
 
 /** The /24 around an address, or a larger network if the address would be its first or last one. */
 function networkOf(address: number, prefix = 24): Cidr {
-  const network = parseCidr(`${formatAddress(address)}/${prefix}`) as Cidr;
+  const network = cidrOf(address, prefix);
   const isEdge = [network.first, network.first + network.size - 1].includes(address);
   return isEdge ? networkOf(address, prefix - 1) : network;
 }

@@ -1,3 +1,4 @@
+import { macOf } from "../rehearsal/task-network/agent-program";
 import { formatAddress, parseAddress, parseCidr } from "../../lib/contracts/ipv4";
 
 /** Network settings of a machine in its VPC. */
@@ -28,12 +29,12 @@ export function privatePlace(address: unknown, subnet: unknown, gateway?: unknow
       `lab: a machine must have an address in a subnet of this stack, got ${JSON.stringify({ address, subnet })}`,
     );
   }
-  const octets = [24, 16, 8, 0].map((bits) => Math.floor(number / 2 ** bits) % 256);
+
   return {
     address: formatAddress(number),
     prefix: cidr.prefix,
     gateway: typeof gateway === "string" ? gateway : formatAddress(cidr.first + 1),
     // 02 marks a locally administered address
-    mac: ["02", "00", ...octets.map((octet) => octet.toString(16).padStart(2, "0"))].join(":"),
+    mac: macOf(formatAddress(number)),
   };
 }

@@ -3,7 +3,7 @@ import * as path from "node:path";
 import type { Duplex } from "node:stream";
 import type { Socket } from "node:net";
 import { AuthContext, Connection, PublicKeyAuthContext, Server, ServerChannel } from "ssh2";
-import { makeKeyPair } from "../aws/account/key-pair";
+import { keyPairAt } from "../aws/account/key-pair";
 import { authorizedKey, Login, loginOf } from "./authorized-keys";
 import { Machine } from "./machine";
 import type { MachineCommand } from "./machine-command";
@@ -46,7 +46,7 @@ export class SshServer {
     private readonly machine: Machine,
     private readonly forwardTo: Forwarding = () => undefined,
   ) {
-    const key = hostKeyOf(machine.root);
+    const key = keyPairAt(path.join(machine.root, HOST_KEY), "");
     this.hostKey = key.public;
     this.server = new Server({ hostKeys: [key.private] }, (connection) => this.serve(connection));
   }
@@ -125,14 +125,4 @@ function talk(command: MachineCommand, channel: ServerChannel): void {
   stdout.pipe(channel);
   stderr.resume();
   channel.on("error", () => undefined).on("close", () => void command.signal("SIGTERM"));
-}
-
-function hostKeyOf(root: string): { private: string; public: string } {
-  const file = path.join(root, HOST_KEY);
-  if (!fs.existsSync(file)) {
-    const made = makeKeyPair("");
-    fs.writeFileSync(file, made.private, { mode: 0o600 });
-    fs.writeFileSync(`${file}.pub`, `${made.public}\n`);
-  }
-  return { private: fs.readFileSync(file, "utf8"), public: fs.readFileSync(`${file}.pub`, "utf8").trim() };
 }

@@ -25,12 +25,17 @@ export function storedKeyPair(
   comment: string,
 ): { privateKeyFile: string; publicKey: string } {
   const privateKeyFile = path.join(directory, "id_ed25519");
-  if (!fs.existsSync(privateKeyFile)) {
+  return { privateKeyFile, publicKey: keyPairAt(privateKeyFile, comment).public };
+}
+
+/** The key pair in a file and its `.pub`, which are created if they are missing. */
+export function keyPairAt(file: string, comment: string): KeyPair {
+  if (!fs.existsSync(file)) {
     const pair = makeKeyPair(comment);
-    fs.writeFileSync(`${privateKeyFile}.pub`, `${pair.public}\n`);
-    fs.writeFileSync(privateKeyFile, pair.private, { mode: 0o600 });
+    fs.writeFileSync(`${file}.pub`, `${pair.public}\n`);
+    fs.writeFileSync(file, pair.private, { mode: 0o600 });
   }
-  return { privateKeyFile, publicKey: fs.readFileSync(`${privateKeyFile}.pub`, "utf8").trim() };
+  return { private: fs.readFileSync(file, "utf8"), public: fs.readFileSync(`${file}.pub`, "utf8").trim() };
 }
 
 /** Whether the public key verifies a signature of the private key. */

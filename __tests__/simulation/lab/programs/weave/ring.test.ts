@@ -1,5 +1,5 @@
 import * as fc from "fast-check";
-import { parseAddress } from "../../../../../simulation/lab/programs/weave/router/address";
+import { parseAddress } from "../../../../../lib/contracts/ipv4";
 import {
   divide,
   donate,
@@ -15,17 +15,21 @@ const RANGE = parseRange("10.32.0.0/24");
 
 /** Whether every address of the range has exactly one owner. */
 function isWhole(ring: Ring): boolean {
-  let next = RANGE.start;
+  let next = RANGE.first;
   for (const { start, size } of [...ring].sort((a, b) => a.start - b.start)) {
     if (start !== next) return false;
     next += size;
   }
-  return next === RANGE.start + RANGE.size;
+  return next === RANGE.first + RANGE.size;
 }
 
 describe("ring", () => {
   it("reads a range, and refuses one that is not aligned to its size", () => {
-    expect(parseRange("10.32.0.0/12")).toEqual({ start: parseAddress("10.32.0.0"), size: 2 ** 20, bits: 12 });
+    expect(parseRange("10.32.0.0/12")).toEqual({
+      first: parseAddress("10.32.0.0"),
+      size: 2 ** 20,
+      prefix: 12,
+    });
     expect(() => parseRange("10.32.0.1/12")).toThrow("invalid CIDR address: 10.32.0.1/12");
     expect(() => parseRange("10.32.0.0")).toThrow("invalid CIDR address: 10.32.0.0");
   });
@@ -47,7 +51,7 @@ describe("ring", () => {
     )
       all.push(free);
     expect(new Set(all).size).toBe(254);
-    expect(Math.min(...all)).toBe(RANGE.start + 1);
+    expect(Math.min(...all)).toBe(RANGE.first + 1);
     expect(freeAddress(ring, "b", [], RANGE)).toBeUndefined();
   });
 

@@ -1,12 +1,13 @@
 import { parseArgs } from "node:util";
+import { type Cidr, cidrsOverlap } from "../../../../../lib/contracts/ipv4";
 import type { IpamInit } from "./ipam";
-import { parseRange, Range } from "./ring";
+import { parseRange } from "./ring";
 
 const DEFAULT_MTU = 1376;
 
 /** Options of the router. */
 export interface RouterFlags {
-  readonly range: Range;
+  readonly range: Cidr;
   /** The subnet of all containers, of which the range may be a part. The rest is for addresses that users choose. */
   readonly subnetText: string;
   readonly init: IpamInit;
@@ -73,8 +74,7 @@ export function routerFlags(args: readonly string[]): RouterFlags {
 
 /** @see https://github.com/weaveworks/weave/blob/v2.8.1/prog/weaver/main.go for the rule */
 function subnetOf(rangeText: string, subnetText = rangeText): string {
-  const [range, subnet] = [parseRange(rangeText), parseRange(subnetText)];
-  if (range.start < subnet.start + subnet.size && subnet.start < range.start + range.size) return subnetText;
+  if (cidrsOverlap(parseRange(rangeText), parseRange(subnetText))) return subnetText;
   throw new Error(
     `IP address allocation default subnet ${subnetText} does not overlap with allocation range ${rangeText}`,
   );

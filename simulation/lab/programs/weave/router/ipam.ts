@@ -1,10 +1,10 @@
 import * as fs from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { formatAddress } from "../../../../../lib/contracts/ipv4";
-import { parseAddress } from "./address";
+import { type Cidr, formatAddress, formatCidr, parseAddress } from "../../../../../lib/contracts/ipv4";
+
 import type { Gossip } from "./connection";
 import type { Mesh } from "./mesh";
-import { divide, donate, freeAddress, mergeRings, Range, richest, Ring, takeOver } from "./ring";
+import { divide, donate, freeAddress, mergeRings, richest, Ring, takeOver } from "./ring";
 
 /** How the first ring is agreed on: by a quorum of this many peers, or by other peers only. */
 export type IpamInit = { readonly kind: "consensus"; readonly peers: number } | { readonly kind: "observer" };
@@ -40,7 +40,7 @@ export class Ipam {
 
   constructor(
     private readonly name: string,
-    public readonly range: Range,
+    public readonly range: Cidr,
     private readonly init: IpamInit,
     private readonly mesh: Mesh,
     private readonly file: string,
@@ -68,7 +68,7 @@ export class Ipam {
 
   /** Addresses in use. */
   public get taken(): readonly number[] {
-    return Object.values(this.addresses).map(parseAddress);
+    return Object.values(this.addresses).flatMap((address) => parseAddress(address) ?? []);
   }
 
   /** Allocates an address for a container, and waits until there is one. */
@@ -145,7 +145,7 @@ export class Ipam {
   }
 
   private get rangeText(): string {
-    return `${formatAddress(this.range.start)}/${this.range.bits}`;
+    return formatCidr(this.range);
   }
 
   private take(id: string): boolean {

@@ -1,4 +1,4 @@
-import { formatAddress } from "../../../../../lib/contracts/ipv4";
+import { formatCidr } from "../../../../../lib/contracts/ipv4";
 import type { Ipam } from "./ipam";
 import type { Mesh } from "./mesh";
 import { tokenOf } from "./ring";
@@ -70,7 +70,7 @@ export function status(view: RouterView): string {
     "",
     "        Service: ipam",
     `         Status: ${ipamStatus(ipam)}`,
-    `          Range: ${formatAddress(ipam.range.start)}/${ipam.range.bits}`,
+    `          Range: ${formatCidr(ipam.range)}`,
     `  DefaultSubnet: ${view.subnet}`,
     "",
   ].join("\n");
@@ -107,7 +107,7 @@ function ipamReport({ ring, range, taken, pending }: Ipam, { peers }: Mesh): obj
   const nickOf = (name: string) => peers.find((peer) => peer.name === name)?.nick ?? "";
   return {
     Paxos: null,
-    Range: `${formatAddress(range.start)}/${range.bits}`,
+    Range: formatCidr(range),
     RangeNumIPs: range.size,
     ActiveIPs: taken.length,
     Entries: ring.map((span) => ({

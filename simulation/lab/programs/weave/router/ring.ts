@@ -1,5 +1,4 @@
-import { formatAddress } from "../../../../../lib/contracts/ipv4";
-import { parseAddress } from "./address";
+import { type Cidr, formatAddress, parseNetwork } from "../../../../../lib/contracts/ipv4";
 
 /** A span of addresses, and the peer that allocates them. Only that peer changes the span. */
 export interface Span {
@@ -14,30 +13,19 @@ export interface Span {
 /** The spans of all peers, in the order of their addresses. Empty until a quorum of peers has agreed on them. */
 export type Ring = readonly Span[];
 
-/** The range of a network. */
-export interface Range {
-  readonly start: number;
-  readonly size: number;
-  readonly bits: number;
-}
-
 /**
  * Reads `10.32.0.0/12`.
  *
  * @throws Error when the text is not a valid range
  */
-export function parseRange(text: string): Range {
-  const [, address = "", bits = ""] = /^(\d+\.\d+\.\d+\.\d+)\/(\d+)$/.exec(text) ?? [];
-  const start = parseAddress(address);
-  const size = 2 ** (32 - Number(bits));
-  if (bits === "" || Number(bits) > 30 || start % size !== 0) {
-    throw new Error(`invalid CIDR address: ${text}`);
-  }
-  return { start, size, bits: Number(bits) };
+export function parseRange(text: string): Cidr {
+  const range = parseNetwork(text);
+  if (range === undefined || range.prefix > 30) throw new Error(`invalid CIDR address: ${text}`);
+  return range;
 }
 
 /** Creates the first ring: the range in equal parts. */
-export function divide({ start, size }: Range, peers: readonly string[]): Ring {
+export function divide({ first: start, size }: Cidr, peers: readonly string[]): Ring {
   const part = Math.floor(size / peers.length);
   return [...peers].sort().map((peer, index) => ({
     start: start + index * part,
@@ -62,9 +50,9 @@ export function freeAddress(
   ring: Ring,
   peer: string,
   taken: readonly number[],
-  range: Range,
+  range: Cidr,
 ): number | undefined {
-  const used = new Set([...taken, range.start, range.start + range.size - 1]);
+  const used = new Set([...taken, range.first, range.first + range.size - 1]);
   for (const { start, size } of spansOf(ring, peer)) {
     for (let address = start; address < start + size; address++) if (!used.has(address)) return address;
   }
