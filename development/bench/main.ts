@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism, totalmem } from "node:os";
 import { dirname, join } from "node:path";
+import { runMain } from "../run-main";
 import { ignoreClosedOutput } from "../../client/terminal/print";
 import { type Findings, goalTable } from "./goal";
 import { measureAgents } from "./agents/agents";
@@ -87,7 +88,4 @@ function machine(): string {
 }
 
 ignoreClosedOutput();
-main(process.argv.slice(2)).catch((error: unknown) => {
-  process.stderr.write(`bench: ${(error as Error).message}\n`);
-  process.exitCode = 1;
-});
+runMain("bench", () => main(process.argv.slice(2)));

@@ -1,6 +1,7 @@
 import { cpSync, mkdtempDisposableSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { runMain } from "../run-main";
 import { command } from "./command";
 import { withContents } from "./reference-contents";
 
@@ -27,9 +28,4 @@ function generate(library: string): string {
   return withContents(readFileSync(page, "utf8"));
 }
 
-try {
-  checkReference(process.argv.includes("--write"));
-} catch (error) {
-  process.stderr.write(`reference: ${(error as Error).message}\n`);
-  process.exitCode = 1;
-}
+runMain("reference", () => checkReference(process.argv.includes("--write")));

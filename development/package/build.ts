@@ -1,5 +1,6 @@
 import { cpSync, existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { runMain } from "../run-main";
 import { addCommands, stageLibrary } from "../../cli/new-project/stage";
 import { command } from "./command";
 import { buildWheel } from "./python";
@@ -57,9 +58,4 @@ function pack(stage: string): void {
   process.stdout.write(`dist/${packed?.filename}: ${packed?.files.length} files\n`);
 }
 
-try {
-  build();
-} catch (error) {
-  process.stderr.write(`build: ${(error as Error).message}\n`);
-  process.exitCode = 1;
-}
+runMain("build", build);

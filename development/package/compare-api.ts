@@ -1,5 +1,6 @@
 import { cpSync, existsSync, mkdirSync, mkdtempDisposableSync, renameSync } from "node:fs";
 import { join } from "node:path";
+import { runMain } from "../run-main";
 import { readJson } from "../../cli/new-project/json-file";
 import { DOCUMENTS, stageSources } from "../../cli/new-project/stage";
 import { cacheFolder } from "../../client/system/programs";
@@ -47,9 +48,4 @@ function addAssembly(release: string, stage: string): void {
   renameSync(`${cached}.${process.pid}`, cached);
 }
 
-try {
-  compareApi(DOCUMENTED_RELEASE);
-} catch (error) {
-  process.stderr.write(`api: ${(error as Error).message}\n`);
-  process.exitCode = 1;
-}
+runMain("api", () => compareApi(DOCUMENTED_RELEASE));

@@ -4,6 +4,7 @@
  */
 import { copyFileSync, existsSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { runMain } from "../run-main";
 import { findOrigin, packOrigin } from "../../cli/new-project/packages";
 import { withProgress } from "../../cli/new-project/run-program";
 
@@ -38,7 +39,4 @@ async function main(): Promise<void> {
   else replaceTarball();
 }
 
-main().catch((error: Error) => {
-  print(`pack: ${error.message}`);
-  process.exitCode = 1;
-});
+runMain("pack", main);

@@ -1,3 +1,4 @@
+import { runMain } from "../run-main";
 import { leaveCertificatesToNpm } from "./certificates";
 import { inEmptyProject, installPackages } from "./project";
 import { tryCdktn } from "./try-cdktn";
@@ -46,9 +47,4 @@ function runTrials(names: readonly string[]): void {
 // No trial may ask a real registry.
 process.env.CDKTF_MESOS_IMAGE_LOOKUP = "off";
 leaveCertificatesToNpm(process.env);
-try {
-  runTrials(process.argv.slice(2));
-} catch (error) {
-  process.stderr.write(`package: ${(error as Error).message}\n`);
-  process.exitCode = 1;
-}
+runMain("package", () => runTrials(process.argv.slice(2)));

@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { Argument, Command } from "commander";
+import { runMain } from "../run-main";
 import { monitoringPicture } from "./monitoring";
 import { shopPictures } from "./shop";
 
@@ -21,15 +22,11 @@ async function main(names: readonly Name[]): Promise<void> {
   for (const { make } of parts) await make(FOLDER);
 }
 
-new Command("npm run pictures --")
+const command = new Command("npm run pictures --")
   .description(
     "Make the pictures in docs/pictures from real runs. shop records a rehearsal, with its times, so use an idle " +
       "computer. monitoring takes 16 minutes, until its charts are full.",
   )
   .addArgument(new Argument("[parts...]").choices(Object.keys(PARTS)).default(Object.keys(PARTS)))
-  .action(main)
-  .parseAsync()
-  .catch((error: unknown) => {
-    process.stderr.write(`pictures: ${(error as Error).message}\n`);
-    process.exitCode = 1;
-  });
+  .action(main);
+runMain("pictures", () => command.parseAsync());
