@@ -236,6 +236,14 @@ describe("the status of a replica that runs nowhere", () => {
       "TASK_KILLED",
       "",
     ],
+    [
+      "failed its health check",
+      attempt("F1", [
+        { state: "TASK_KILLED", healthy: false, message: "Command terminated with signal Terminated" },
+      ]),
+      "TASK_KILLED",
+      "its health check failed",
+    ],
     ["could not fill its volumes", attempt("F1", [failed], fill), "TASK_FAILED", "no such path"],
     ["has only filled its volumes", attempt("F1", [{ state: "TASK_FINISHED" }], fill), null, ""],
   ])("has the reason if it %s", async (_, last, state, why) => {

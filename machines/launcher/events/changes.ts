@@ -4,7 +4,7 @@ import type { ClusterEvent, TaskEventKind } from "../../protocol/requests/logs";
 import { parseTaskId } from "../../runtime/model/ids";
 import type { StatusV1 } from "../../runtime/model/mesos-json";
 import type { Agent, Leader, Task } from "../../runtime/model/view";
-import { reasonOf } from "../model/attempts";
+import { isKilledByCheck, reasonOf } from "../model/attempts";
 import type { Known, KnownRun } from "./known";
 
 export function leaderEvents(known: Known, { address, electedAt }: Leader): ClusterEvent[] {
@@ -62,10 +62,9 @@ export interface End extends Partial<
 
 export function endEvent(time: number, framework: string, run: KnownRun, end: End): ClusterEvent {
   const { state } = end;
-  const isKilledByCheck = state === "TASK_KILLED" && end.healthy === false;
   const hasFailed =
-    isKilledByCheck || (state !== undefined && state !== "TASK_FINISHED" && state !== "TASK_KILLED");
-  const reason = end.why ?? (isKilledByCheck ? "its health check failed" : reasonOf(end));
+    isKilledByCheck(end) || (state !== undefined && state !== "TASK_FINISHED" && state !== "TASK_KILLED");
+  const reason = end.why ?? reasonOf(end);
   const event = taskEvent(hasFailed ? "failed" : "ended", time, framework, run);
   return { ...event, state, reason: plainLine(reason ?? "") || undefined };
 }

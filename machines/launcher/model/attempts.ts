@@ -39,8 +39,16 @@ export function attemptsIn(response: GetTasks | undefined): Attempt[] {
 
 const MOST_CHARACTERS = 200;
 
+type EndStatus = Partial<Pick<StatusV1, "state" | "healthy" | "reason" | "message" | "limitation">>;
+
+export function isKilledByCheck({ state, healthy }: EndStatus): boolean {
+  return state === "TASK_KILLED" && healthy === false;
+}
+
 /** Why a task has ended, in one line. */
-export function reasonOf(status: Pick<StatusV1, "reason" | "message" | "limitation">): string | undefined {
+export function reasonOf(status: EndStatus): string | undefined {
+  // Mesos names only the signal with which it has killed the task.
+  if (isKilledByCheck(status)) return "its health check failed";
   if (/^REASON_(AGENT|SLAVE)_/.test(status.reason ?? "")) return "its agent was lost";
   const line = (exceededLimit(status.limitation) ?? status.message ?? status.reason)?.split("\n")[0];
   return line !== undefined && line.length > MOST_CHARACTERS ? `${line.slice(0, MOST_CHARACTERS)}…` : line;
