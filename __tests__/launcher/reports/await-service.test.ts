@@ -275,7 +275,7 @@ describe("wait-service", () => {
         "web-1 has ended several times, last with: status 1",
         "web-1 stdout | one",
         ...[2, 3, 4].map((number) => `web-1 stderr | error ${number}`),
-        "web-1 is tried again for at most 590 s, and less if an update can be undone",
+        "web-1 keeps failing; retrying for up to 590 s",
         "web-1 is TASK_RUNNING",
         "web has been TASK_RUNNING for 5 s",
       ),

@@ -302,10 +302,7 @@ class Wait {
     this.hasToldEnd = true;
     const seconds = Math.max(Math.ceil(deadline - context.clock.elapsed()), 0);
     const lines = await lastEnd(context, view, want);
-    if (lines.length > 0)
-      lines.push(
-        `${want.replica} is tried again for at most ${seconds} s, and less if an update can be undone`,
-      );
+    if (lines.length > 0) lines.push(`${want.replica} keeps failing; retrying for up to ${seconds} s`);
     for (const line of lines) context.log(line);
   }
 
