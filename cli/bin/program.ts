@@ -46,7 +46,9 @@ export function main(usualKind: ListedCommand["kind"] = "cluster"): void {
   if (kind === "project") ignoreClosedOutput();
   else exitAtClosedOutput();
   // Commander would take the option of `help --all` for the name of a command.
-  const argv = process.argv.filter((word) => named !== undefined || word !== "--all");
+  // For `help` with a wrong name, it would print all commands, and no error.
+  const needless = named === undefined ? "--all" : chosen === undefined ? "help" : undefined;
+  const argv = process.argv.filter((word) => word !== needless);
   program.parseAsync(argv).catch(async (error: unknown) => {
     progress(`${COMMAND}: ${withDiskAdvice(await explanation(error))}`);
     process.exitCode = FAILED[kind];

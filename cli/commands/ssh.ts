@@ -12,11 +12,11 @@ log, and sudo /opt/cdktf-mesos/launcher/bin/status prints all tasks as JSON.
 ${WHERE_TO_RUN}
 
 Exit codes:
-  0 to 254  that of the command or shell; also 2 if there is no such node
-  255       the node could not be reached`;
+  0 to 254  that of the command or shell; also 2 if there is no such machine
+  255       the machine could not be reached`;
 
 export const command: Command = new Command("ssh")
-  .description("Open a shell on a node, or run a command there.")
+  .description("Open a shell on a machine, or run a command there.")
   .argument("<machine>", "its name, such as master-1 or agent-2, or its address")
   .argument("[command...]", "put -- before a command with options")
   .addHelpText("after", HELP)

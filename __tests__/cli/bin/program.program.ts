@@ -78,6 +78,7 @@ describe("cdktf-mesos", () => {
     ["deploy --scale=web=2", 1, "npx cdktf-mesos scale "],
     ["-f compose.yaml ps", 2, "main.ts"],
     ["statsu", 2, "Did you mean status?"],
+    ["help statsu", 2, "Did you mean status?"],
     ["bakup", 2, "Did you mean backup?"],
   ])("refuses %s, and names what to use instead", (line, status, advice) => {
     expect(run("cdktf-mesos", ...line.split(" "))).toMatchObject({
