@@ -76,7 +76,7 @@ class Disk {
     const host: Host = {
       ...(this.simulated as Host),
       paths: pathsOf(join(this.folder, "launcher"), this.folder),
-      files: { ...nodeDisk, lock: async () => () => undefined },
+      files: { ...nodeDisk, lock: async () => new DisposableStack() },
       processes: nodeProcesses,
       log: (line) => (output.stderr += `${line}\n`),
     };

@@ -96,7 +96,7 @@ export class HostProcess extends Process {
     };
   }
 
-  private async lock(clock: Clock, path: string, waitSec: number): Promise<(() => void) | undefined> {
+  private async lock(clock: Clock, path: string, waitSec: number): Promise<Disposable | undefined> {
     const { disk } = this;
     const deadline = clock.elapsed() + waitSec;
     if (this.isAlive) disk.append(path, "");
@@ -108,7 +108,7 @@ export class HostProcess extends Process {
     const release = (): void => void (this.atExit.delete(release) && disk.locked.delete(path));
     disk.locked.add(path);
     this.atExit.add(release);
-    return release;
+    return { [Symbol.dispose]: release };
   }
 
   /** It accepts all routes as they are. */

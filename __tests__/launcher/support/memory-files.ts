@@ -56,7 +56,7 @@ export class MemoryFiles implements Files {
     this.modes.delete(path);
   }
 
-  public async lock(path: string, waitSec: number): Promise<(() => void) | undefined> {
+  public async lock(path: string, waitSec: number): Promise<Disposable | undefined> {
     this.requireFolder(path);
     const deadline = this.clock.elapsed() + waitSec;
     while (this.locked.has(path)) {
@@ -64,7 +64,9 @@ export class MemoryFiles implements Files {
       await this.clock.sleep(0.1);
     }
     this.locked.add(path);
-    return () => void this.locked.delete(path);
+    const lock = new DisposableStack();
+    lock.defer(() => this.locked.delete(path));
+    return lock;
   }
 
   private requireFolder(path: string): void {

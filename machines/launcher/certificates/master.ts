@@ -59,14 +59,9 @@ export class Master {
     };
     if (merged() === this.storedLines()) return;
     files.makeFolder(this.state, 0o755);
-    const release = await files.lock(`${this.state}/certificates.lock`, LOCK_SEC);
-    if (release === undefined)
-      throw new Error(`another process has locked the certificates for ${LOCK_SEC} s`);
-    try {
-      files.write(this.host.paths.certificates, merged(), 0o644);
-    } finally {
-      release();
-    }
+    using lock = await files.lock(`${this.state}/certificates.lock`, LOCK_SEC);
+    if (lock === undefined) throw new Error(`another process has locked the certificates for ${LOCK_SEC} s`);
+    files.write(this.host.paths.certificates, merged(), 0o644);
   }
 
   /** The names of routes without a fresh certificate. */

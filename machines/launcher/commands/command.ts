@@ -76,13 +76,9 @@ export function withNamedLock<T>(host: Host, name: string, change: () => Promise
 
 async function locked<T>(host: Host, file: string, name: string, change: () => Promise<T>): Promise<T> {
   host.files.makeFolder(host.paths.run, 0o755);
-  const release = await host.files.lock(file, LOCK_SEC);
-  if (release === undefined) throw new Failure(`another change of ${name} has been running for 15 minutes`);
-  try {
-    return await change();
-  } finally {
-    release();
-  }
+  using lock = await host.files.lock(file, LOCK_SEC);
+  if (lock === undefined) throw new Failure(`another change of ${name} has been running for 15 minutes`);
+  return await change();
 }
 
 export async function leadsNow({ launcher, periods, address }: Context): Promise<boolean> {

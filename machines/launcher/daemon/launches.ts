@@ -81,13 +81,9 @@ export class Launches {
   private async withOffersLock(request: LaunchRequest): Promise<LaunchResult> {
     const { files, paths } = this.host;
     while (this.isWanted(request)) {
-      const release = await files.lock(offersLock(paths), LOCK_SEC);
-      if (release === undefined) continue;
-      try {
-        if (this.isWanted(request)) return await this.execute(request);
-      } finally {
-        release();
-      }
+      using lock = await files.lock(offersLock(paths), LOCK_SEC);
+      if (lock === undefined) continue;
+      if (this.isWanted(request)) return await this.execute(request);
     }
     return { kind: "cancelled" };
   }

@@ -72,20 +72,16 @@ export class RemovalController implements Controller {
   private async catchUp(name: string, removed: Removed): Promise<void> {
     const { context } = this;
     if (!this.hasMissed(name, removed)) return;
-    const release = await context.files.lock(serviceLock(context.paths, name), 0);
-    if (release === undefined) return;
-    try {
-      if (!this.hasMissed(name, removed)) return;
-      context.log(`${name}: removing it, as another master has done`);
-      if (typeof removed.version === "number") await clearService(context, name);
-      else {
-        await dropJob(context, name);
-        removeOwnJobFiles(context, name);
-      }
-      pruneArchives(context, name);
-    } finally {
-      release();
+    using lock = await context.files.lock(serviceLock(context.paths, name), 0);
+    if (lock === undefined) return;
+    if (!this.hasMissed(name, removed)) return;
+    context.log(`${name}: removing it, as another master has done`);
+    if (typeof removed.version === "number") await clearService(context, name);
+    else {
+      await dropJob(context, name);
+      removeOwnJobFiles(context, name);
     }
+    pruneArchives(context, name);
     this.endTasks(name, removed).catch((error: Error) => this.fail(name, error));
   }
 

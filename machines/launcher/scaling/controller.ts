@@ -80,18 +80,15 @@ export class ScaleController implements Controller {
     const { host, services } = this.launcher;
     const known = services.get(name);
     if (known === undefined || withChoice(known, choice) === undefined) return;
-    let release: (() => void) | undefined;
     try {
-      release = await host.files.lock(serviceLock(host.paths, name), 0);
+      using lock = await host.files.lock(serviceLock(host.paths, name), 0);
       const service = readService(host, name);
       const scale = withChoice(service, choice);
-      if (release === undefined || service.damaged.length > 0) return;
+      if (lock === undefined || service.damaged.length > 0) return;
       if (scale !== undefined) await applyScale(host, service, scale);
       this.launcher.reload(name);
     } catch (error) {
       host.log(`${name}: cannot change its number of replicas: ${(error as Error).message}`);
-    } finally {
-      release?.();
     }
   }
 

@@ -9,8 +9,8 @@ export async function retire(launcher: Launcher, service: Service, plan: Plan): 
   const { host } = launcher;
   const { files, paths } = host;
   const { name } = service;
-  const release = await files.lock(serviceLock(paths, name), 0);
-  if (release === undefined) return;
+  using lock = await files.lock(serviceLock(paths, name), 0);
+  if (lock === undefined) return;
   try {
     // A deploy may have begun another update since.
     if (JSON.stringify(readService(host, name).wanted) !== JSON.stringify(service.wanted)) return;
@@ -23,7 +23,6 @@ export async function retire(launcher: Launcher, service: Service, plan: Plan): 
     }
     if (plan.isUpdated) files.remove(`${paths.tasks}/${name}.previous`);
   } finally {
-    release();
     launcher.reload(name);
   }
 }

@@ -20,16 +20,16 @@ export const nodeDisk: Disk = {
   remove: (path) => fs.rmSync(path, { recursive: true, force: true }),
   // Node cannot lock a file. The lock belongs to the open file, which this process shares with `flock` and keeps after that has ended.
   lock(path, waitSec) {
+    const lock = new DisposableStack();
     // This sets the time of the file, by which the masters postpone night reboots after a change.
-    const descriptor = fs.openSync(path, "w", 0o600);
-    const unlock = (): void => fs.closeSync(descriptor);
+    const descriptor = lock.adopt(fs.openSync(path, "w", 0o600), fs.closeSync);
     const wait = waitSec === 0 ? ["--nonblock"] : ["--wait", String(waitSec)];
     return new Promise((done, fail) => {
       spawn("flock", [...wait, "3"], { stdio: ["ignore", "ignore", "inherit", descriptor] })
         .on("error", fail)
         .on("close", (code) => {
-          if (code !== 0) unlock();
-          done(code === 0 ? unlock : undefined);
+          if (code !== 0) lock.dispose();
+          done(code === 0 ? lock : undefined);
         });
     });
   },

@@ -55,9 +55,9 @@ export interface Files {
   /**
    * Takes the lock of a file, as `flock` does: it ends with this process at the latest.
    *
-   * @returns the function that releases it, or undefined if another process has held it for that long
+   * @returns the lock, which may be disposed of more than once, or undefined if another process has held it for that long
    */
-  lock(path: string, waitSec: number): Promise<(() => void) | undefined>;
+  lock(path: string, waitSec: number): Promise<Disposable | undefined>;
 }
 
 /** The file system below `Files`. It writes in place, and a loss of power can undo any change that `sync` has not flushed. */

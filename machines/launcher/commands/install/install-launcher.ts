@@ -30,13 +30,9 @@ export function installLauncher(all: () => Commands): Command {
     async run(context, [root = "", launchers = "", node = ""]) {
       const paths = { ...context.paths, root, tasks: `${root}/tasks`, jobs: `${root}/jobs` };
       const commands = all();
-      const release = await context.files.lock(installLock(context), LOCK_SEC);
-      if (release === undefined) throw new Failure("another installation has been running for 5 minutes");
-      try {
-        await install({ ...context, paths }, { upload: context.paths.root, node, launchers, commands });
-      } finally {
-        release();
-      }
+      using lock = await context.files.lock(installLock(context), LOCK_SEC);
+      if (lock === undefined) throw new Failure("another installation has been running for 5 minutes");
+      await install({ ...context, paths }, { upload: context.paths.root, node, launchers, commands });
     },
   };
 }

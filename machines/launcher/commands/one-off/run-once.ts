@@ -14,9 +14,9 @@ export const runOnce: Handler<"run-once"> = {
   async run(context, params, emit) {
     const began = context.clock.elapsed();
     do {
-      const release = await lockOffers(context, 1);
-      if (release === undefined) continue;
-      const ending = await withOffers(context, params, emit, { began, release });
+      const lock = await lockOffers(context, 1);
+      if (lock === undefined) continue;
+      const ending = await withOffers(context, params, emit, { began, lock });
       if (ending !== undefined) return ending;
     } while (await context.pause(0));
     return { kind: "cancelled" };
@@ -28,13 +28,9 @@ async function withOffers(
   context: Context,
   params: RunOnce,
   emit: (event: RunEvent) => void,
-  { began, release }: { began: number; release: () => void },
+  { began, lock }: { began: number; lock: Disposable },
 ): Promise<RunEnding | undefined> {
-  let isLocked = true;
-  const unlock = (): void => {
-    if (isLocked) release();
-    isLocked = false;
-  };
+  const unlock = (): void => lock[Symbol.dispose]();
   try {
     const mayWait = context.clock.elapsed() - began < VOLUMES_SEC;
     const task =
@@ -59,16 +55,15 @@ async function withOffers(
 export const suspendStarts: Handler<"suspend-starts"> = {
   async run(context, _, emit) {
     const { clock, pause } = context;
-    const release = await lockOffers(context, SUSPENSION.waitSec);
-    if (release === undefined) return;
+    using lock = await lockOffers(context, SUSPENSION.waitSec);
+    if (lock === undefined) return;
     emit("suspended");
     const deadline = clock.elapsed() + SUSPENSION.mostSec;
     while (clock.elapsed() < deadline && (await pause(SUSPENSION.pollSec)));
-    release();
   },
 };
 
-function lockOffers({ files, paths }: Context, waitSec: number): Promise<(() => void) | undefined> {
+function lockOffers({ files, paths }: Context, waitSec: number): Promise<Disposable | undefined> {
   files.makeFolder(paths.run, 0o755);
   return files.lock(offersLock(paths), waitSec);
 }
