@@ -13,7 +13,7 @@ import type { ComposeApplicationProps } from "./compose-application-props";
 import { ComposeMount, type ComposeServiceOptions } from "./planning/compose-service-options";
 import type { ReadProject } from "./reading/project";
 import { entriesOf, find, membersOf } from "./reading/tree";
-import { validateKnown, validateKnownList } from "../private/value-checks";
+import { invalid, validateKnown, validateKnownList } from "../private/value-checks";
 import { statsOf } from "../private/file-kind";
 import { declaredName } from "../private/environments";
 import { deployedIdOf } from "../private/construct-paths";
@@ -69,10 +69,8 @@ export function applicationNameOf(scope: Construct, props: ComposeApplicationPro
       .toLowerCase();
   const applicationName = declaredName(scope, props.cluster, "applicationName", given);
   if (!NAME.test(applicationName)) {
-    throw new ValidationError(
-      scope,
-      `'applicationName' must be at most 27 lower-case letters, digits and hyphens that begin with a letter, got ${JSON.stringify(applicationName)}; set another one`,
-    );
+    const rule = "be at most 27 lower-case letters, digits and hyphens that begin with a letter";
+    throw invalid(scope, "applicationName", rule, applicationName, "set another one");
   }
   return applicationName;
 }
@@ -89,8 +87,7 @@ export function validateProps(scope: Construct, props: ComposeApplicationProps):
     for (const text of props[property] ?? []) validateKnown(scope, property, text);
   }
   validateDataFolders(scope, "dataFolders", props.dataFolders ?? {});
-  if (props.files?.length === 0)
-    throw new ValidationError(scope, `'files' must name a file, got []; write ["compose.yaml"]`);
+  if (props.files?.length === 0) throw invalid(scope, "files", "name a file", [], 'write ["compose.yaml"]');
   for (const [service, options] of Object.entries(props.services ?? {})) {
     const name = `services.${service}`;
     validateKind(scope, name, options, { kind: "object", isRequired: true });

@@ -1,6 +1,7 @@
 import { Annotations } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
+import { invalid } from "../private/value-checks";
 import { TaskRegistry } from "../deployment/task-registry";
 import { MesosJob } from "../workloads/jobs/mesos-job";
 import { MesosTask } from "../workloads/mesos-task";
@@ -85,10 +86,8 @@ export class ComposeApplication extends Construct {
     const found = this.services.get(service);
     if (found instanceof kind) return found;
     const names = [...this.services].filter(([, one]) => one instanceof kind).map(([name]) => name);
-    throw new ValidationError(
-      this,
-      `'service' must name a ${noun} of the application, got ${JSON.stringify(service)}; there are ${names.join(", ") || "none"}`,
-    );
+    const fix = `there are ${names.join(", ") || "none"}`;
+    throw invalid(this, "service", `name a ${noun} of the application`, service, fix);
   }
 }
 

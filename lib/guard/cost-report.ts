@@ -13,7 +13,7 @@ import { budgetProblem, costPage, costText } from "./cost-text";
 import { type Costs, costsIn, withOtherRegions } from "./costs";
 import { priceTable } from "./prices";
 import { CHARGED, usageOf } from "./usage";
-import { validateKnownNumber } from "../private/value-checks";
+import { invalid, validateKnownNumber } from "../private/value-checks";
 
 /** Properties for `CostReport`. */
 export interface CostReportProps {
@@ -162,12 +162,8 @@ export class CostReport extends Construct {
 }
 
 function validate(scope: Construct, { region, monthlyBudget }: CostReportProps): void {
-  if (!Token.isUnresolved(region) && !/^[a-z]{2}(?:-[a-z]+)+-\d$/.test(region)) {
-    throw new ValidationError(
-      scope,
-      `'region' must be a region of AWS like "eu-west-1", got ${JSON.stringify(region)}`,
-    );
-  }
+  if (!Token.isUnresolved(region) && !/^[a-z]{2}(?:-[a-z]+)+-\d$/.test(region))
+    throw invalid(scope, "region", 'be a region of AWS like "eu-west-1"', region);
   if (monthlyBudget === undefined) return;
   validateKnownNumber(scope, "monthlyBudget", monthlyBudget);
   if (!(monthlyBudget > 0 && monthlyBudget < Infinity)) {

@@ -6,7 +6,7 @@ import { TaskRegistry } from "../deployment/task-registry";
 import type { IVolume } from "../task/volumes/volume";
 import { Volumes } from "../task/volumes/volumes";
 import type { MonitoringProps } from "./monitoring-props";
-import { validateFlag } from "../private/value-checks";
+import { invalid, validateFlag } from "../private/value-checks";
 
 /** Size of the volume of Prometheus, in GiB. It cannot follow the number of tasks, as a disk never shrinks. */
 export const DEFAULT_HISTORY_GIB = 10;
@@ -41,10 +41,7 @@ export function historyVolume(scope: Construct, props: MonitoringProps): IVolume
   const { cluster, volume, keepHistory = true, historyGiB = DEFAULT_HISTORY_GIB } = props;
   validateFlag(scope, "keepHistory", keepHistory);
   if (!keepHistory && volume !== undefined)
-    throw new ValidationError(
-      scope,
-      "'keepHistory' must be true with 'volume', got false; remove one of them",
-    );
+    throw invalid(scope, "keepHistory", "be true with 'volume'", false, "remove one of them");
   if (!keepHistory) return undefined;
   const storage = volume ?? addHistoryVolume(cluster, historyGiB);
   if (storage !== undefined) return storage;

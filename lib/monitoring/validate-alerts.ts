@@ -6,7 +6,7 @@ import { refuseUnknown, validateKind } from "../private/property-kinds";
 import { type AlertOptions, channelVariable, type MailOptions, URL_CHANNELS } from "./alert-options";
 import { TerraformData } from "../private/terraform-data";
 import { channelSecrets } from "./alertmanager-config";
-import { validateWholeNumber } from "../private/value-checks";
+import { invalid, validateWholeNumber } from "../private/value-checks";
 
 const HOST = "[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?";
 const ADDRESS = {
@@ -54,10 +54,8 @@ function validateMail(scope: Construct, mail: MailOptions): void {
   if (user === undefined) return;
   validateText(scope, "user", user);
   if (mail.requireTls === false) {
-    throw new ValidationError(
-      scope,
-      "'alerts.mail.requireTls' must be true with a password, got false; the password would cross the network in clear text",
-    );
+    const fix = "the password would cross the network in clear text";
+    throw invalid(scope, "alerts.mail.requireTls", "be true with a password", false, fix);
   }
 }
 

@@ -1,6 +1,7 @@
 import { Token } from "cdktf";
 import type { Construct, IConstruct } from "constructs";
 import { ValidationError } from "../errors";
+import { invalid } from "../private/value-checks";
 import type { MonitoringChart } from "./monitoring-props";
 import type { TaskRoute } from "../task/properties/task-route";
 import { refuseUnknown, validateKind } from "../private/property-kinds";
@@ -32,12 +33,7 @@ export function validatePageRoute(scope: Construct, route: TaskRoute): void {
   refuseUnknown(scope, "route", route, ["host", "password", "user", "cidrs", "certificate"]);
   const { host, password, certificate } = route;
   validateKind(scope, "route.host", host, { kind: "text", isRequired: true });
-  if (host?.startsWith("*")) {
-    throw new ValidationError(
-      scope,
-      `'route.host' must be one name, to which messages link, got ${JSON.stringify(host)}`,
-    );
-  }
+  if (host?.startsWith("*")) throw invalid(scope, "route.host", "be one name, to which messages link", host);
   if (password === undefined) {
     throw new ValidationError(
       scope,

@@ -1,6 +1,5 @@
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
-import { ValidationError } from "../errors";
 import { validateKind } from "../private/property-kinds";
 import { parseNetwork } from "../contracts/ipv4";
 import { byFamily, isIpv6Cidr } from "./ipv6";
@@ -54,6 +53,5 @@ export function validateNetworks(
 /** Checks the networks that may use a route, if any are given. An empty list would admit nobody. */
 export function validateRouteNetworks(scope: Construct, property: string, cidrs: string[] | undefined): void {
   validateNetworks(scope, property, cidrs, { allowsIpv6: true });
-  if (cidrs?.length === 0)
-    throw new ValidationError(scope, `'${property}' must hold a network, got []; leave it out to accept all`);
+  if (cidrs?.length === 0) throw invalid(scope, property, "hold a network", [], "leave it out to accept all");
 }

@@ -253,10 +253,8 @@ function validateLists(scope: Construct, attributes: NetworkAttributes): void {
   for (const property of SUBNET_LISTS) {
     const list = attributes[property];
     if (list !== undefined && list.length !== zones) {
-      throw new ValidationError(
-        scope,
-        `'${property}' must have one entry for ${zones === 1 ? "the only zone" : `each of the ${zones} zones`}, got ${JSON.stringify(list)}`,
-      );
+      const rule = `have one entry for ${zones === 1 ? "the only zone" : `each of the ${zones} zones`}`;
+      throw invalid(scope, property, rule, list);
     }
   }
   if (attributes.publicSubnetIds === undefined && attributes.privateSubnetIds === undefined) {

@@ -1,5 +1,6 @@
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
+import { invalid } from "../private/value-checks";
 import type { ClusterAccess } from "../task/properties/protection-options";
 import type { TaskAutoscaling } from "../task/properties/task-autoscaling";
 import type { ITaskRole } from "../task/properties/i-task-role";
@@ -107,12 +108,8 @@ export interface SockShopServiceOptions {
 export function validateServices(scope: Construct, services: Record<string, SockShopServiceOptions>): void {
   const known = SOCK_SHOP_SERVICES.map(({ name }) => name);
   const unknown = Object.keys(services).find((name) => !known.includes(name));
-  if (unknown !== undefined) {
-    throw new ValidationError(
-      scope,
-      `'services' must name services of Sock Shop, got ${JSON.stringify(unknown)}; there are ${known.join(", ")}`,
-    );
-  }
+  if (unknown !== undefined)
+    throw invalid(scope, "services", "name services of Sock Shop", unknown, `there are ${known.join(", ")}`);
   const fixed = SOCK_SHOP_SERVICES.find(
     (one) => (one.storesData || one.onEveryAgent) && services[one.name]?.autoscaling,
   );

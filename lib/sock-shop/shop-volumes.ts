@@ -1,5 +1,6 @@
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
+import { invalid } from "../private/value-checks";
 import { HostCluster } from "../cluster/hosts/host-cluster";
 import type { IMesosCluster } from "../task/i-mesos-cluster";
 import { MesosCluster } from "../cluster/aws/mesos-cluster";
@@ -39,10 +40,8 @@ export function shopVolumes(
 ): Record<string, IVolume> {
   const unknown = Object.keys(given).find((name) => !SHOP_VOLUMES.includes(name));
   if (unknown !== undefined) {
-    throw new ValidationError(
-      scope,
-      `'volumes' must name databases of Sock Shop, got ${JSON.stringify(unknown)}; there are ${SHOP_VOLUMES.join(", ")}`,
-    );
+    const rule = "name databases of Sock Shop";
+    throw invalid(scope, "volumes", rule, unknown, `there are ${SHOP_VOLUMES.join(", ")}`);
   }
   const twice = Object.values(given).find(
     (volume, index, all) => volume !== undefined && all.indexOf(volume) < index,

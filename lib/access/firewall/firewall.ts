@@ -12,7 +12,7 @@ import { requireAwsProvider } from "../../private/aws-provider-version";
 import { tags } from "../../private/tags";
 import { PORT_RULES, type PortRule, type Role, usedFor } from "../../contracts/ports";
 import { countForEach, warnOfManyRules } from "./inbound-rules";
-import { validateLiteral, validateWholeNumber } from "../../private/value-checks";
+import { invalid, validateLiteral, validateWholeNumber } from "../../private/value-checks";
 
 /** Properties for `Firewall`. */
 export interface FirewallProps {
@@ -191,12 +191,8 @@ export function validateOpenPort(scope: Construct, port: number, sshPort: number
       `'port' must not be one the machines use among themselves, got ${port} (${used}); reach it through SSH`,
     );
   }
-  if (port === sshPort) {
-    throw new ValidationError(
-      scope,
-      `'port' must not be that of SSH, got ${port}; use 'adminCidrs' or 'bastionSecurityGroupId'`,
-    );
-  }
+  if (port === sshPort)
+    throw invalid(scope, "port", "not be that of SSH", port, "use 'adminCidrs' or 'bastionSecurityGroupId'");
 }
 
 /**

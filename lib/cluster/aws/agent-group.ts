@@ -5,7 +5,7 @@ import type { MesosHost } from "../../ssh/mesos-host";
 import { validateGroupName } from "../../task/placement/groups";
 import { taskResourcesOf, validateAgentResources, validateInstanceType } from "../common/agent-size";
 import { takenGroupNames, validateRootDisk } from "./node-group";
-import { validateIdentifier, validateWholeNumber } from "../../private/value-checks";
+import { invalid, validateIdentifier, validateWholeNumber } from "../../private/value-checks";
 import { type AgentKindProps } from "./nodes";
 
 /** The agents that `MesosCluster.addAgentGroup` has added. */
@@ -107,12 +107,8 @@ export function planAgentGroup(
   validateWholeNumber(scope, "agentCount", agentCount, [1, 1000]);
   validateAgentResources(scope, agentResources);
   validateRootDisk(scope, "rootDiskGiB", rootDiskGiB);
-  if (subnetIds?.length === 0) {
-    throw new ValidationError(
-      scope,
-      "'subnetIds' must name a subnet, got []; leave it out for the cluster's own",
-    );
-  }
+  if (subnetIds?.length === 0)
+    throw invalid(scope, "subnetIds", "name a subnet", [], "leave it out for the cluster's own");
   for (const id of subnetIds ?? []) validateIdentifier(scope, "subnetIds", id);
   const resources = agentResources ?? taskResourcesOf(scope, agentType);
   return { group, instanceType: agentType, count: agentCount, resources, spot, subnetIds, rootDiskGiB };

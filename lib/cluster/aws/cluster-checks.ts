@@ -71,10 +71,8 @@ export function validateProps(scope: Construct, props: MesosClusterProps): void 
   validateCidrs(scope, "adminCidrs", props.adminCidrs);
   validateIdentifier(scope, "bastionSecurityGroupId", props.bastionSecurityGroupId);
   if (props.bastionSecurityGroupId === undefined && props.adminCidrs.length === 0) {
-    throw new ValidationError(
-      scope,
-      `'adminCidrs' must hold at least one network like "203.0.113.7/32", got []; without one, nobody can reach the machines`,
-    );
+    const rule = 'hold at least one network like "203.0.113.7/32"';
+    throw invalid(scope, "adminCidrs", rule, [], "without one, nobody can reach the machines");
   }
   const keyRule = "the name of a key pair, 1 to 255 printable ASCII characters";
   validateForm(scope, "keyName", props.keyName, /^[!-~](?:[ -~]{0,253}[!-~])?$/, keyRule);
@@ -92,10 +90,8 @@ export function validateProps(scope: Construct, props: MesosClusterProps): void 
 function validateRoles(scope: Construct, props: MesosClusterProps): void {
   const { mastersRunTasks, masterResources } = props;
   if (!mastersRunTasks && props.agentCount === 0) {
-    throw new ValidationError(
-      scope,
-      "'agentCount' must be a whole number from 1 to 1000, got 0; for a cluster without other agents, set 'mastersRunTasks'",
-    );
+    const rule = "be a whole number from 1 to 1000";
+    throw invalid(scope, "agentCount", rule, 0, "for a cluster without other agents, set 'mastersRunTasks'");
   }
   validateWholeNumber(scope, "agentCount", agentCountOf(props), [mastersRunTasks ? 0 : 1, 1000]);
   validateAgentResources(scope, masterResources, "masterResources");
@@ -138,15 +134,11 @@ function validateMasterCount(scope: Construct, masters: number, network: INetwor
   const zones = network.availabilityZones.length;
   validateKnownNumber(scope, "masterCount", masters);
   if (![1, 3, 5].includes(masters)) {
-    throw new ValidationError(
-      scope,
-      `'masterCount' must be 1, 3 or 5 so that ZooKeeper can form a majority, got ${masters}; use ${masters <= 1 ? 1 : masters <= 3 ? 3 : 5}`,
-    );
+    const rule = "be 1, 3 or 5 so that ZooKeeper can form a majority";
+    throw invalid(scope, "masterCount", rule, masters, `use ${masters <= 1 ? 1 : masters <= 3 ? 3 : 5}`);
   }
   if (masters > 1 && zones < 2) {
-    throw new ValidationError(
-      scope,
-      `'network' must span at least 2 zones for ${masters} masters, got ${zones}; raise its 'zones', or use 1 master`,
-    );
+    const rule = `span at least 2 zones for ${masters} masters`;
+    throw invalid(scope, "network", rule, zones, "raise its 'zones', or use 1 master");
   }
 }

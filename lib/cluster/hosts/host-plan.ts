@@ -64,11 +64,10 @@ export function planHosts(scope: Construct, props: HostClusterProps): HostPlan {
   validateAgentResources(scope, props.agentResources);
   validateNodeOptions(scope, props);
   const weave = props.weave ?? new WeaveNetwork(scope, "Weave", { mtu: HOST_MTU });
-  if (!weave.encrypted)
-    throw new ValidationError(
-      scope,
-      "'weave.encrypted' must be true, got false; the hosts may be in networks that others can read",
-    );
+  if (!weave.encrypted) {
+    const fix = "the hosts may be in networks that others can read";
+    throw invalid(scope, "weave.encrypted", "be true", false, fix);
+  }
   const range = parseNetwork(weave.ipRange) as Cidr;
   validateHosts(scope, props, range);
   const ssh = resolveSshAccess(scope, withOwnKey(scope, props.ssh), "ubuntu");
@@ -163,10 +162,8 @@ function validateHosts(scope: Construct, { masters, agents }: HostClusterProps, 
     throw invalid(scope, property, 'be a list like [{ host: "192.168.1.12" }]', hosts);
   }
   if (![1, 3, 5].includes(masters.length)) {
-    throw new ValidationError(
-      scope,
-      `'masters' must name 1, 3 or 5 hosts so that ZooKeeper can form a majority, got ${masters.length}`,
-    );
+    const rule = "name 1, 3 or 5 hosts so that ZooKeeper can form a majority";
+    throw invalid(scope, "masters", rule, masters.length);
   }
   if (agents.length === 0 || agents.length > 1000) {
     const fix = agents.length === 0 ? "; for one server, list it in both 'masters' and 'agents'" : "";

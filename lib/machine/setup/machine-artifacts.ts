@@ -108,12 +108,8 @@ function givenRoutes(
 ): ArtifactRoute[] {
   if (!Array.isArray(sources) || !sources.every((one?: Partial<ArtifactSource>) => one?._route))
     throw invalid(scope, `artifacts.${name}`, "be a list like [ArtifactSource.download(…)]", sources);
-  if (sources.length === 0) {
-    throw new ValidationError(
-      scope,
-      `'artifacts.${name}' must hold at least one source, got []; leave it out for the default`,
-    );
-  }
+  if (sources.length === 0)
+    throw invalid(scope, `artifacts.${name}`, "hold at least one source", [], "leave it out for the default");
   return sources.map(({ _route, _options }, index) => {
     const struct = _route.kind === "apt" ? "AptPackage" : "DownloadOptions";
     checkedProps(scope, struct, _options, `artifacts.${name}[${index}].`);

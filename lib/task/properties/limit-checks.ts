@@ -1,6 +1,6 @@
 import type { Construct } from "constructs";
 import { UNLIMITED } from "../../contracts/container-spec";
-import { PropertyError, ValidationError } from "../../errors";
+import { ValidationError } from "../../errors";
 import { refuseUnknown, validateKind } from "../../private/property-kinds";
 import type { TaskUlimit } from "./limit-options";
 import { invalid, validateKnownNumber } from "../../private/value-checks";
@@ -64,9 +64,6 @@ export function validateMemoryLimit(
   { memoryMiB, memoryLimitMiB = memoryMiB }: { readonly memoryMiB: number; readonly memoryLimitMiB?: number },
 ): void {
   if (memoryLimitMiB >= memoryMiB) return;
-  throw new PropertyError(
-    scope,
-    "memoryLimitMiB",
-    `must be at least 'memoryMiB', which is ${memoryMiB}, got ${memoryLimitMiB}; raise it, or set a lower 'memoryMiB'`,
-  );
+  const rule = `be at least 'memoryMiB', which is ${memoryMiB}`;
+  throw invalid(scope, "memoryLimitMiB", rule, memoryLimitMiB, "raise it, or set a lower 'memoryMiB'");
 }

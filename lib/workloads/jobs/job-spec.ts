@@ -1,6 +1,6 @@
 import type { Construct } from "constructs";
 import type { TaskSpec } from "../../contracts/task-spec";
-import { PropertyError } from "../../errors";
+import { invalid } from "../../private/value-checks";
 import { type PropertyKinds, validateKinds } from "../../private/property-kinds";
 import { renderCommonSpec } from "../../task/definition/render-spec";
 import { withMounts } from "../../task/definition/mount-info";
@@ -54,13 +54,8 @@ export function jobSpec(
     scope,
     resolveTask(scope, { ...props, taskName: jobName, fixedAddress: false }, amend),
   );
-  if (task.links.some(({ restartAfter }) => restartAfter)) {
-    throw new PropertyError(
-      scope,
-      "links.restartAfter",
-      "must be false for a job, got true; use 'startAfter'",
-    );
-  }
+  if (task.links.some(({ restartAfter }) => restartAfter))
+    throw invalid(scope, "links.restartAfter", "be false for a job", true, "use 'startAfter'");
   return { task, schedule, timeZone, runOnDeploy, timeLimitSec, tries };
 }
 
