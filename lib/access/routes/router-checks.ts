@@ -42,8 +42,6 @@ export function validateRouter(scope: Construct, router: RouterOptions): void {
   validateCidrs(scope, "router.cidrs", router.cidrs, { allowsIpv6: true });
   validateRouteNetworks(scope, "router.routeCidrs", router.routeCidrs);
   validateNetworks(scope, "router.trustedProxies", router.trustedProxies, { allowsIpv6: true });
-  validateKind(scope, "router.behindCloudflare", router.behindCloudflare, { kind: "flag" });
-  validateKind(scope, "router.requestLog", router.requestLog, { kind: "flag" });
   for (const [name, range] of Object.entries(NUMBERS)) {
     const value = router[name as keyof typeof NUMBERS];
     validateKind(scope, `router.${name}`, value, { kind: "number" });

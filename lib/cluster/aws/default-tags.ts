@@ -7,17 +7,16 @@ import { awsProviderOf } from "../../private/aws-provider";
 type Tags = Readonly<Record<string, string>>;
 
 /**
- * Adds tags to the groups that AWS scales, and to the machines and disks that it starts from now on. The provider leaves these out of its
- * `default_tags`. Their own tags win.
+ * Adds the provider's `default_tags` to the groups that AWS scales, and to the machines and disks that it starts from now on. The
+ * provider, which may be declared later, leaves these out. Their own tags win.
  *
- * @param tags by default, those of their provider, which may be declared later
  * @see https://registry.terraform.io/providers/hashicorp/aws/latest/docs#default_tags-configuration-block
  */
-export function tagScaledMachines(scope: IConstruct, tags?: Tags): void {
+export function tagScaledMachines(scope: IConstruct): void {
   Aspects.of(scope).add({
     visit: (one) => {
-      if (one instanceof AwsLaunchTemplate) tagMachines(one, tags ?? defaultTagsOf(one));
-      if (one instanceof AwsAutoscalingGroup) tagGroup(one, tags ?? defaultTagsOf(one));
+      if (one instanceof AwsLaunchTemplate) tagMachines(one, defaultTagsOf(one));
+      if (one instanceof AwsAutoscalingGroup) tagGroup(one, defaultTagsOf(one));
     },
   });
 }

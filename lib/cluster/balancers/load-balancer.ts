@@ -12,7 +12,6 @@ import { byFamily } from "../../network/ipv6";
 import { Network } from "../../network/network";
 import { followProvider } from "../../private/aws-provider";
 import { requireAwsProvider } from "../../private/aws-provider-version";
-import { validateKind } from "../../private/property-kinds";
 import { checkedProps } from "../../private/checked-props";
 import { aliasOf, BalancerParts, DOMAIN_NAME, healthCheck } from "./balancer-parts";
 import { validateOpenPort } from "../../access/firewall/firewall";
@@ -245,7 +244,6 @@ function subnetsOf({ cluster: { network }, internetFacing = true }: LoadBalancer
 }
 
 function validateSubnets(scope: Construct, props: LoadBalancerProps): void {
-  validateKind(scope, "internetFacing", props.internetFacing, { kind: "flag" });
   const zones = subnetsOf(props).length;
   if (zones >= 2) return;
   const fix =

@@ -5,7 +5,6 @@ import { followProvider } from "../../private/aws-provider";
 import { refuseErroredState } from "../../private/errored-state";
 import { hideFromGit } from "../../private/hide-from-git";
 import { validateOwnerName } from "../../private/owner-name";
-import { validateKind } from "../../private/property-kinds";
 import type { TerraformData } from "../../private/terraform-data";
 import type { MachineSize } from "../../machine/instance-type";
 import { checkedProps } from "../../private/checked-props";
@@ -257,7 +256,6 @@ function validateAttributes(scope: Construct, attributes: MesosClusterAttributes
   const { agentCount, agentResources } = attributes;
   if (agentCount !== undefined) validateWholeNumber(scope, "agentCount", agentCount, [1, 1000]);
   validateAgentResources(scope, agentResources);
-  validateKind(scope, "mastersRunTasks", attributes.mastersRunTasks, { kind: "flag" });
   validateFlag(scope, "plainMesos", attributes.plainMesos ?? false);
   const { masterType, masterRoleArn, agentRoleArns = [] } = attributes;
   if (masterType !== undefined) validateInstanceType(scope, "masterType", masterType);

@@ -55,8 +55,8 @@ export class GuardRefusal extends Refusal {
 }
 
 /** A refusal that ends with the usual fix. */
-export function orRoutes(setting: Setting, text: string, fix = OWN_ROUTES): Refusal {
-  return new Refusal(setting, `${text}, or ${fix}`, "routes");
+export function orRoutes(setting: Setting, text: string): Refusal {
+  return new Refusal(setting, `${text}, or ${OWN_ROUTES}`, "routes");
 }
 
 /** The same for a login. */

@@ -33,7 +33,6 @@ export function validatePublishedPorts(scope: Construct, property: string, ports
     }
     if (![PortProtocol.TCP, PortProtocol.UDP].includes(protocol))
       throw refuse(`.protocol' must be PortProtocol.TCP or PortProtocol.UDP, got ${shown(protocol)}`);
-    validateKind(scope, `${property}.keepClientAddress`, published.keepClientAddress, { kind: "flag" });
     validateKind(scope, `${property}.cidrs`, cidrs, { kind: "texts", isRequired: true });
     validateNetworks(scope, `${property}.cidrs`, cidrs);
     if (cidrs.length === 0)

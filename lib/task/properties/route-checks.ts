@@ -124,7 +124,7 @@ function validateGuards(scope: Construct, { cidrs, password, user, htpasswd, byp
 }
 
 function validateLimits(scope: Construct, route: TaskRoute): void {
-  const { rateLimits = [], responseTimeoutSec, requestLog } = route;
+  const { rateLimits = [], responseTimeoutSec } = route;
   const validateNumber = (
     name: string,
     value: unknown,
@@ -134,7 +134,6 @@ function validateLimits(scope: Construct, route: TaskRoute): void {
     validateKind(scope, `routes.${name}`, value, { kind: "number", isRequired });
     if (value !== undefined) validateWholeNumber(scope, `routes.${name}`, value as number, range);
   };
-  validateKind(scope, "routes.requestLog", requestLog, { kind: "flag" });
   validateNumber("responseTimeoutSec", responseTimeoutSec, [1, 3600]);
   validateKind(scope, "routes.rateLimits", rateLimits, { kind: "objects" });
   validateCount(scope, "routes.rateLimits", rateLimits, MOST_LIMITS, {

@@ -114,7 +114,6 @@ export function validateLinkedPorts(scope: Construct, property: string, links: r
     const { taskName, port, protocol = PortProtocol.TCP, inOtherStack } = link;
     validateKnown(scope, `${property}.taskName`, taskName);
     validatePort(scope, `${property}.port`, port);
-    validateKind(scope, `${property}.inOtherStack`, inOtherStack, { kind: "flag" });
     if (![PortProtocol.TCP, PortProtocol.UDP].includes(protocol)) {
       const got = JSON.stringify(protocol);
       throw new ValidationError(scope, `'${property}.protocol' must be PortProtocol.TCP or .UDP, got ${got}`);
