@@ -1,4 +1,4 @@
-import { TerraformLocal, Token } from "cdktf";
+import { TerraformLocal } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { TaskSecret, validateTaskSecret } from "../task/properties/task-secret";
@@ -62,9 +62,8 @@ function validateMail(scope: Construct, mail: MailOptions): void {
 function validateText(scope: Construct, name: keyof typeof TEXTS, text: string): void {
   const property = `alerts.mail.${name}`;
   validateKind(scope, property, text, { kind: "text", isRequired: true });
-  if (TEXTS[name].form.test(text)) return;
-  const got = Token.isUnresolved(text) ? "a token" : JSON.stringify(text);
-  throw new ValidationError(scope, `'${property}' must be ${TEXTS[name].rule}, known at synth, got ${got}`);
+  const { form, rule } = TEXTS[name];
+  if (!form.test(text)) throw invalid(scope, property, `be ${rule}, known at synth`, text);
 }
 
 /** The error leaves out the value, which may be the secret itself. */

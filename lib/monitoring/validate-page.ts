@@ -14,11 +14,8 @@ export function validateCharts(scope: IConstruct, charts: readonly MonitoringCha
   for (const { title, query } of charts) {
     for (const [property, text] of Object.entries({ title, query })) {
       if (!Token.isUnresolved(text) && text.length <= LONGEST) continue;
-      const got = Token.isUnresolved(text) ? "a token" : JSON.stringify(text);
-      throw new ValidationError(
-        scope,
-        `'charts.${property}' must be a text of at most ${LONGEST} characters that is known at synth, got ${got}`,
-      );
+      const rule = `be a text of at most ${LONGEST} characters that is known at synth`;
+      throw invalid(scope, `charts.${property}`, rule, text);
     }
   }
 }

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { TerraformElement, TerraformResource, TerraformStack } from "cdktf";
 import type { IConstruct, Node } from "constructs";
+import { isWithin } from "./file-kind";
 import { validateKnownText } from "./property-kinds";
 import { invalid } from "./value-checks";
 
@@ -118,8 +119,4 @@ function idsOf({ scopes }: Node, stack: TerraformStack): string[] {
 
 function elementsOf({ node }: TerraformStack): TerraformElement[] {
   return node.findAll().filter((one) => TerraformElement.isTerraformElement(one));
-}
-
-function isWithin(inner: string, outer: string): boolean {
-  return `${inner}/`.startsWith(`${outer}/`);
 }

@@ -82,7 +82,7 @@ export function spreadResource(hash: string): Ranges {
   return ranges("spread", [parseInt(hash.slice(0, 12), 16) % SPREAD_NUMBERS]);
 }
 
-function scalar(name: string, value: number): Scalar {
+export function scalar(name: string, value: number): Scalar {
   return { name, type: "SCALAR", scalar: { value } };
 }
 

@@ -2,11 +2,11 @@ import type { OneOffRequest } from "../../../machines/protocol/one-off-format";
 import type { TaskVersion } from "../../../lib/contracts/task-spec";
 import { permissionsOf } from "../../../machines/agent/protection/permissions";
 import type { Context } from "../../../machines/launcher/commands/command";
-import { scalar } from "../../../machines/launcher/commands/one-off/definition";
 import { oneOffTask } from "../../../machines/launcher/commands/one-off/one-off-task";
 import { membersOf } from "../../../machines/launcher/protection/members";
 import type { Policy } from "../../../machines/launcher/protection/policies";
 import { servicesWithOneOffs, withOwnNetworks } from "../../../machines/launcher/protection/publisher";
+import { scalar } from "../../../machines/protocol/task-info";
 import {
   type CommandInfo,
   IMAGE_VOLUMES_PATH,

@@ -56,7 +56,7 @@ export class Firewall extends Construct {
     for (const role of ["masters", "agents"] as const) {
       this.allowFromCidrs(role, "Ssh", sshPort, adminCidrs, "SSH from the networks of administrators");
       if (bastion !== undefined) this.allowFromGroup(role, "Ssh", sshPort, bastion, "SSH from the bastion");
-      this.allowToInternet(role);
+      this.allowToInternet(role, "Internet", { cidrIpv4: "0.0.0.0/0" });
       warnOfManyRules(this, this.groupIds[role], role);
     }
   }
@@ -99,10 +99,7 @@ export class Firewall extends Construct {
 
   /** Lets machines with an IPv6 address download over it while they boot. Their router's setup then keeps all connections on IPv4. */
   public allowDownloadsOverIpv6(role: Role): void {
-    for (const { id, port, why } of INTERNET_PORTS) {
-      const config = { ...this.onPort(role, id, port, why), cidrIpv6: "::/0" };
-      this.rules.push(new AwsEgressRule(this.roles[role], `${id}ToIpv6`, config));
-    }
+    this.allowToInternet(role, "Ipv6", { cidrIpv6: "::/0" });
   }
 
   /** The arguments that all rules for one TCP port of a role have. */
@@ -151,10 +148,10 @@ export class Firewall extends Construct {
     );
   }
 
-  private allowToInternet(role: Role): void {
+  private allowToInternet(role: Role, label: string, to: { cidrIpv4: string } | { cidrIpv6: string }): void {
     for (const { id, port, why } of INTERNET_PORTS) {
-      const config = { ...this.onPort(role, id, port, why), cidrIpv4: "0.0.0.0/0" };
-      this.rules.push(new AwsEgressRule(this.roles[role], `${id}ToInternet`, config));
+      const config = { ...this.onPort(role, id, port, why), ...to };
+      this.rules.push(new AwsEgressRule(this.roles[role], `${id}To${label}`, config));
     }
   }
 }

@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { NODE_ENV_PATH } from "../../contracts/file-paths";
+import { memoized } from "../../contracts/memoized";
 import { type CloudConfig, type MachineFile } from "../cloud-config";
 import { isBootFile, lean, nodeFiles } from "./machine-files";
 import { listOfRoles, type NodeRoles } from "./machine-roles";
@@ -48,13 +49,7 @@ function generation(files: readonly MachineFile[], settings: NodeSettings): stri
 }
 
 /** Machines share most of their files, whose JSON takes longer than its hash. */
-const knownJson = new WeakMap<MachineFile, Buffer>();
-
-function jsonOf(file: MachineFile): Buffer {
-  const json = knownJson.get(file) ?? Buffer.from(JSON.stringify(file));
-  knownJson.set(file, json);
-  return json;
-}
+const jsonOf = memoized((file: MachineFile) => Buffer.from(JSON.stringify(file)));
 
 const KEY = /^[A-Z][A-Z0-9_]*$/;
 

@@ -1,10 +1,10 @@
 /** Packs the `files` of a task into the archive that a deploy uploads, and that agents unpack. */
-import { createHash } from "node:crypto";
 import { readFileSync, readlinkSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
 import { gzipSync } from "node:zlib";
 import { App, Token } from "cdktf";
 import type { Construct } from "constructs";
+import { sha256 } from "../../contracts/hash";
 import { shortHash } from "../../contracts/short-hash";
 import { PropertyError, ValidationError } from "../../errors";
 import { tar, type TarEntry } from "../../machine/tar";
@@ -51,7 +51,7 @@ export function packFiles(scope: Construct, task: Task, files: Files): FilesArch
     return reading(scope, path, file, () => own.map((entry) => tarEntry(`${index + 1}`, file, entry)));
   });
   const archive = tar(entries);
-  const hash = shortHash(createHash("sha256").update(archive).digest("hex"), task.taskName);
+  const hash = shortHash(sha256(archive), task.taskName);
   const gzipped = gzipSync(archive);
   if (gzipped.length > FILE_LIMITS.compressedBytes)
     throw tooLarge(scope, `${gzipped.length} bytes compressed`);

@@ -22,18 +22,16 @@ const run: Run = ([program, ...args], input) => {
   return { status, stdout, stderr: stderr || (error?.message ?? "") };
 };
 
+function outputOf(...argv: Parameters<Run>[0]): string {
+  const { status, stdout, stderr } = run(argv);
+  if (status !== 0) throw new Error(stderr);
+  return stdout;
+}
+
 const loginFor: Agent["loginFor"] = (host) => {
   const script = 'set -euo pipefail; source "$0"; registry_login "$1"';
   // Node's pipes are sockets, at which bash would read ~/.bashrc.
-  const { status, stdout, stderr } = run([
-    "bash",
-    "--norc",
-    "-c",
-    script,
-    join(__dirname, "registry.sh"),
-    host,
-  ]);
-  if (status !== 0) throw new Error(stderr);
+  const stdout = outputOf("bash", "--norc", "-c", script, join(__dirname, "registry.sh"), host);
   const [source = "", login = ""] = stdout.split("\n");
   return { login, source };
 };
@@ -70,15 +68,7 @@ const master: Source = {
     const options =
       "--noproxy * --silent --show-error --fail --connect-timeout 10 --max-time 60 --retry 2 --retry-connrefused";
     const login = join(SYSTEM, "etc/cdktf-mesos/secrets/curl");
-    const { status, stdout, stderr } = run([
-      "curl",
-      "--config",
-      login,
-      ...options.split(" "),
-      onMaster ?? "",
-    ]);
-    if (status !== 0) throw new Error(stderr);
-    return { body: stdout };
+    return { body: outputOf("curl", "--config", login, ...options.split(" "), onMaster ?? "") };
   },
 };
 

@@ -3,6 +3,7 @@
  * that it works without a launcher too, and only its unit reads the secrets of the DNS provider.
  */
 import { dirname } from "node:path";
+import { text } from "node:stream/consumers";
 import { MESOS_MASTER_PORT } from "../../../lib/contracts/ports";
 import { pathsOf } from "../../runtime/model/paths";
 import { parseSettings } from "../../runtime/model/settings";
@@ -18,11 +19,7 @@ const COMMANDS: Readonly<Record<string, (master: Master) => unknown>> = {
   /** The main process of mesos-certificates.service. */
   keep: (master) => new CertificateController(master, () => fetchOthers(master.host)).run(),
   /** Reads the lines that a destroy has saved. */
-  async restore(master) {
-    let lines = "";
-    for await (const more of process.stdin) lines += more;
-    await master.store(savedCertificates(master, lines));
-  },
+  restore: async (master) => master.store(savedCertificates(master, await text(process.stdin))),
   cloudflare: ({ host }) => changeRecord(host.processes, process.env, process.argv.slice(3)),
   status: (master) => process.stdout.write(`${JSON.stringify({ uncertified: uncertified(master) })}\n`),
 };

@@ -4,7 +4,6 @@
  * Only files are removed here, because another master may have started the new one already. The leading launcher ends the old tasks.
  */
 import type { Host } from "../../runtime/system/ports";
-import { jobFile } from "../jobs/job-files";
 import { readService } from "../model/declared";
 import { scaleFile } from "../model/scale";
 import { installRoutes } from "../routes/service-routes";
@@ -21,7 +20,7 @@ import {
   wantedFile,
   wantedReplicas,
 } from "./services/service-files";
-import { dropService } from "./services/remove-services";
+import { dropService, hasJob } from "./services/remove-services";
 
 /** Whether a stack is the only one that has a name as this kind. */
 export function ownsAs(host: Host, name: string, kind: Kind, owner: Owner | undefined): boolean {
@@ -35,7 +34,7 @@ export function ownsAs(host: Host, name: string, kind: Kind, owner: Owner | unde
 
 /** Removes the job of this name, if there is one. It fails if that is not the stack's own. */
 export async function giveUpJob(context: Context, name: string, owner: Owner | undefined): Promise<void> {
-  if (context.files.exists(jobFile(context, name, "json")) && ownsAs(context, name, "job", owner)) {
+  if (hasJob(context, name) && ownsAs(context, name, "job", owner)) {
     await dropJob(context, name);
     await removeJobFiles(context, name);
   } else if (isJob(context, name))

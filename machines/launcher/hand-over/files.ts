@@ -15,6 +15,10 @@ export function readHandOver(host: Store, name: string): HandOver | undefined {
   return parseJson<HandOver>(host.files.read(handOverFile(host, name)));
 }
 
+/** The names of the hand-overs of one kind, such as histories. */
+export const handedNames = ({ files, paths }: Store, prefix: string): string[] =>
+  files.list(paths.handOver).filter((name) => name.startsWith(prefix));
+
 /** Keeps this master from starting runs, because its successor would not learn of them. */
 export function suspendJobs(host: Host): void {
   host.files.write(suspensionFile(host), `${host.clock.now() + SUSPENSION_SEC}\n`);

@@ -8,7 +8,7 @@ import { liveAt, mergedHistory, NO_HISTORY } from "../../protocol/release-histor
 import { parseJson } from "../../runtime/model/definition";
 import type { Host, Store } from "../../runtime/system/ports";
 import { withNamedLock } from "../commands/command";
-import { handOverFile, readHandOver } from "../hand-over/files";
+import { handedNames, handOverFile, readHandOver } from "../hand-over/files";
 
 /** The limits of the releases in a history. */
 export const [MOST_RELEASES, MOST_CHARACTERS] = [1_000, 2_000_000];
@@ -27,13 +27,10 @@ const folderOf = ({ paths }: Store): string => `${paths.root}/releases`;
 const historyFile = (host: Store): string => `${folderOf(host)}/history.json`;
 const liveFile = (host: Store): string => `${folderOf(host)}/live.json`;
 
-const handedNames = ({ files, paths }: Store): string[] =>
-  files.list(paths.handOver).filter((name) => name.startsWith(HISTORY_PREFIX));
-
 /** With the histories of the masters that this one replaces. A damaged file counts as empty, and the other masters make up for it. */
 export function readHistory(host: Store): History {
   const own = parseJson<History | null>(host.files.read(historyFile(host))) ?? NO_HISTORY;
-  const handed = handedNames(host).flatMap((name) => readHandOver(host, name)?.history ?? []);
+  const handed = handedNames(host, HISTORY_PREFIX).flatMap((name) => readHandOver(host, name)?.history ?? []);
   return handed.length === 0 ? own : mergedHistory([own, ...handed]);
 }
 
@@ -51,7 +48,7 @@ export function readLive(host: Store): Live | undefined {
 export async function changeHistory(host: Host, change: (old: History) => History): Promise<void> {
   const { files } = host;
   await withNamedLock(host, "releases", async () => {
-    const [handed, old] = [handedNames(host), readHistory(host)];
+    const [handed, old] = [handedNames(host, HISTORY_PREFIX), readHistory(host)];
     const changed = change(old);
     if (changed === old) return;
     const history = bounded(changed);

@@ -2,6 +2,7 @@
  * Takes tasks that are about to end out of the routers, and lets their open requests finish. Routers that follow the leader confirm that.
  * The others follow a standby, which reads marks, so the task waits as long as that may take.
  */
+import { memoized } from "../../../lib/contracts/memoized";
 import { secretOf, type Wait } from "../../runtime/feed/messages";
 import { nextLookSec } from "../../runtime/model/periods";
 import { type Task, type View } from "../../runtime/model/view";
@@ -117,10 +118,8 @@ function mark(host: Host, tasks: readonly Task[]): boolean {
   }
 }
 
-const replicasOfViews = new WeakMap<View, Map<string, Task[]>>();
+const replicasOf = memoized(({ tasks }: View) => Map.groupBy(tasks, (task) => task.replica));
 
 function tasksOfReplica(view: View, { replica }: Task): Task[] {
-  const replicas = replicasOfViews.get(view) ?? Map.groupBy(view.tasks, (task) => task.replica);
-  replicasOfViews.set(view, replicas);
-  return replicas.get(replica) ?? [];
+  return replicasOf(view).get(replica) ?? [];
 }

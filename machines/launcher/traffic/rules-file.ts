@@ -6,18 +6,17 @@ import { isInForce, mergedRules, RULES_PREFIX, type TrafficRule } from "../../..
 import { parseJson } from "../../runtime/model/definition";
 import type { Host, Store } from "../../runtime/system/ports";
 import { withNamedLock } from "../commands/command";
-import { handOverFile, readHandOver } from "../hand-over/files";
+import { handedNames, handOverFile, readHandOver } from "../hand-over/files";
 import { followed } from "./following";
 
 export const rulesFile = ({ paths }: Store): string => `${paths.root}/traffic-rules.json`;
 
-const handedNames = ({ files, paths }: Store): string[] =>
-  files.list(paths.handOver).filter((name) => name.startsWith(RULES_PREFIX));
-
 /** With the rules of the masters that this one replaces. A damaged file counts as empty, and the other masters make up for it. */
 export function readRules(host: Host, more: readonly TrafficRule[] = []): TrafficRule[] {
   const own = parseJson<TrafficRule[]>(host.files.read(rulesFile(host))) ?? [];
-  const handed = handedNames(host).flatMap((name) => readHandOver(host, name)?.trafficRules ?? []);
+  const handed = handedNames(host, RULES_PREFIX).flatMap(
+    (name) => readHandOver(host, name)?.trafficRules ?? [],
+  );
   return mergedRules([...own, ...handed, ...more], host.clock.now());
 }
 
@@ -43,7 +42,7 @@ export async function addRules(host: Host, more: readonly TrafficRule[], line?: 
   const follow = (rule: TrafficRule) => (closesRoutes(host, rule) ? followed(host, rule, line) : rule);
   const merged = (): string => JSON.stringify(readRules(host, more).map(follow));
   // One that cannot be read is still being written.
-  const handed = handedNames(host).filter((name) => readHandOver(host, name) !== undefined);
+  const handed = handedNames(host, RULES_PREFIX).filter((name) => readHandOver(host, name) !== undefined);
   const isNew = merged() !== (files.read(rulesFile(host)) ?? "[]");
   if (isNew) await withNamedLock(host, "traffic-rules", async () => files.write(rulesFile(host), merged()));
   // The launcher's process may lack the right. To merge them again does no harm.

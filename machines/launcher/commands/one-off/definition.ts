@@ -1,6 +1,7 @@
 /** Derives the definition of a one-off task from that of its service. */
 import { FORMAT_RESOURCE } from "../../../../lib/contracts/format";
 import { ONE_OFF_NAME, type OneOffRequest } from "../../../protocol/one-off-format";
+import { scalar } from "../../../protocol/task-info";
 import {
   ALIAS_NETWORK_NAME,
   type CommandInfo,
@@ -29,8 +30,6 @@ export interface OneOffPlan {
   /** The resources that choose its agent, besides the service's group and format. */
   readonly place: readonly Scalar[];
 }
-
-export const scalar = (name: string, value: number): Scalar => ({ name, type: "SCALAR", scalar: { value } });
 
 /** As in Docker, each container has its own folders for the image's `VOLUME`, so a one-off task does not get those of a replica. */
 export function withoutImageVolumes(definition: TaskInfo): TaskInfo {

@@ -1,10 +1,11 @@
 /** Decides on which agents a one-off task may run. `mesos-execute` chooses one only by its resources. */
+import { scalar } from "../../../protocol/task-info";
 import { type Scalar, sharedResource, type TaskInfo } from "../../../runtime/model/definition";
 import type { Agent } from "../../../runtime/model/view";
 import { hasFormat, needsFormat, oldAgentsText } from "../../model/format";
 import { freeOn, hasCapacity, needsText } from "../../model/capacity";
 import { Failure } from "../command";
-import { LITTLE, scalar } from "./definition";
+import { LITTLE } from "./definition";
 
 /**
  * The agents that could run a service, and the resources that lead a one-off task to them.

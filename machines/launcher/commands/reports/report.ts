@@ -12,7 +12,7 @@ import { readDefinition, type Wanted } from "../../model/declared";
 import { readRecord, type TaskRecord } from "../../model/record";
 import { droppedOf } from "../../protection/refusals";
 import { freeLines, capacityHints } from "./agent-hints";
-import { readNote, SandboxFile, type Stream, STREAMS } from "./sandbox";
+import { fileOf, readNote, type SandboxFile, STREAMS } from "./sandbox";
 
 /** Lines of each output in a report, and while the wait goes on. */
 const WRITTEN_LINES = 15;
@@ -166,16 +166,6 @@ async function written(
     if (hasWritten) return report;
   }
   return [...report, `${replica} has written nothing`];
-}
-
-function fileOf(
-  { mesos }: Host,
-  { agents }: View,
-  attempt: Attempt,
-  stream: Stream,
-): SandboxFile | undefined {
-  const agent = agents.find(({ id }) => id === attempt.agent);
-  return agent && new SandboxFile(mesos, agent.endpoint, attempt, stream);
 }
 
 async function lastLines(file: SandboxFile | undefined, count = WRITTEN_LINES): Promise<string[]> {

@@ -94,13 +94,13 @@ export class SandboxFile {
   }
 }
 
-/** The beginning of a small file that the agent's programs write to a run's sandbox. Undefined if it is missing, or the agent is silent. */
-export async function readNote(
-  { mesos }: Host,
-  { agents }: View,
-  run: Run,
-  name: string,
-): Promise<string | undefined> {
+/** Undefined if the view lacks the run's agent. */
+export function fileOf({ mesos }: Host, { agents }: View, run: Run, name: string): SandboxFile | undefined {
   const agent = agents.find(({ id }) => id === run.agent);
-  return (await (agent && new SandboxFile(mesos, agent.endpoint, run, name))?.part(0, 2000))?.trim();
+  return agent && new SandboxFile(mesos, agent.endpoint, run, name);
+}
+
+/** The beginning of a small file that the agent's programs write to a run's sandbox. Undefined if it is missing, or the agent is silent. */
+export async function readNote(host: Host, view: View, run: Run, name: string): Promise<string | undefined> {
+  return (await fileOf(host, view, run, name)?.part(0, 2000))?.trim();
 }

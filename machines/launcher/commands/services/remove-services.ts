@@ -50,7 +50,7 @@ export const removeTasksCommand: Command = {
 };
 
 /** Also one that is half removed. */
-function hasJob(host: Host, name: string): boolean {
+export function hasJob(host: Host, name: string): boolean {
   return host.files.exists(jobFile(host, name, "json"));
 }
 
