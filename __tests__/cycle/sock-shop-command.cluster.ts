@@ -161,7 +161,12 @@ ${answerOf(folder)}`,
     const { status, stdout } = sockShop(project(OUTPUTS, [copy("carts-1", mesos, "TASK_FAILED")]), "status");
 
     expect(status).toBe(1);
-    expect(stdout.split("\n")).toEqual(expect.arrayContaining([line, "0 of 1 replica is healthy"]));
+    expect(stdout.split("\n")).toEqual(
+      expect.arrayContaining([
+        line,
+        `0 of 1 replica is healthy${line.includes(" healthy ") ? "" : ", 1 unhealthy"}`,
+      ]),
+    );
   });
 
   it("ends with the number of healthy replicas, also after remarks", () => {
@@ -186,7 +191,7 @@ ${answerOf(folder)}`,
       "10.0.0.4 does not answer; if it stays away, its tasks start elsewhere in about a minute",
       "shop-agent-1 is out of date; for the reasons, run: npx sock-shop renew --dry-run",
       "",
-      "0 of 4 replicas are healthy",
+      "0 of 4 replicas are healthy, 4 unhealthy",
       "",
     ]);
   });

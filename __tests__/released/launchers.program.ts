@@ -48,6 +48,9 @@ beforeAll(() => {
     "__tests__/launcher/support/test-host",
   ].map((path) => jest.requireActual<object>(join(directory, path)));
   released = Object.assign({}, ...modules) as Code;
+  // That release calls this method `ask`.
+  const { prototype } = released.Session;
+  prototype.request = Reflect.get(prototype, "ask") as Session["request"];
 }, 120_000);
 
 /** A master that has the service `web` with the volume `data`, and a function that sends it a request. */

@@ -68,7 +68,7 @@ const TASK = "mount --bind disk/a/data/db mounted; echo $$; exec env -i cat";
 
   const read = (direct?: boolean) =>
     archiveOf(
-      {} as DeployedCluster,
+      { masters: [], agents: [] } as unknown as DeployedCluster,
       { folder: box.path("disk/a"), resource: "volume-a" } as DeployedVolume,
       direct,
     );

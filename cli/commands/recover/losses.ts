@@ -136,7 +136,7 @@ const REMOVE_NODE =
 function refuseUnknown(names: readonly string[]): void {
   if (names.length === 0) return;
   throw new Error(
-    `the state does not know these nodes of the cluster: ${names.join(", ")}. If one only has a new address, set its 'name' to the old one. ` +
+    `the state does not know these machines of the cluster: ${names.join(", ")}. If one only has a new address, set its 'name' to the old one. ` +
       `If another computer has the state, recover there. If the state is lost, run this on each of them, ${REMOVE_NODE}`,
   );
 }
@@ -160,7 +160,7 @@ export function farewell({ host, kind, detail }: HostKindResult, abandoned: read
   if (kind === "node" || refusesLogin) {
     const state = refusesLogin
       ? "still answers, but refuses your key"
-      : "still runs as a node of the cluster";
+      : "still runs as a machine of the cluster";
     if (abandoned.includes(host)) return `${state}. Shut it down, or its jobs and backups go on`;
     throw new Error(
       `the old host ${host} ${state}, so it may have newer data than your backups. To keep that data:\n` +
@@ -171,7 +171,7 @@ export function farewell({ host, kind, detail }: HostKindResult, abandoned: read
         `To go on without it, add: --abandon ${host}`,
     );
   }
-  if (kind !== "unreachable") return "is no longer a node of the cluster";
+  if (kind !== "unreachable") return "is no longer a machine of the cluster";
   const state = detail.includes("Host key verification failed")
     ? "has another host key now"
     : `does not answer (${detail})`;

@@ -70,7 +70,7 @@ export async function reboot(cluster: DeployedCluster, { host, name }: WaitingMa
         one.outcome === "ok" ? [] : `${one.outcome} ${one.name} ${one.detail}`,
       );
       throw new Error(
-        `${name} must be a healthy node within ${REBOOT_SEC} s of its reboot, got ${problems.join("; ") || `no answer: ${stderr}`}; ` +
+        `${name} must be healthy within ${REBOOT_SEC} s of its reboot, got ${problems.join("; ") || `no answer: ${stderr}`}; ` +
           `see: ${COMMAND} ssh ${name}`,
       );
     }

@@ -78,7 +78,7 @@ Each refused connection gets a line with its fix, within about a minute.
                    started, agent, reachable, address, and well (true if all is
                    in order)
   last_state, why  if it runs nowhere: how it ended, and the reason
-  lacks_room       true if it waits because no agent has room for it
+  lacks_room       true if it waits because no agent has capacity for it
   protection       enforce or report; absent if its service is not protected
   refused          of a service's first replica: the undeclared connections that
                    the service has tried in the last hour, each with its fix

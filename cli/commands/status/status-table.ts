@@ -35,8 +35,12 @@ export function statusLines(
   { remarks: others = [], tables = [], hasStorageFault = false }: OtherFindings = {},
 ): string[] {
   const replicas = newestDefinitions(definitions);
+  const unhealthy = replicas.filter(
+    (one) => !isHealthy(one) && !isStopped(one) && !one.mesos.map(healthOf).includes("healthy"),
+  ).length;
   const lastLine =
     `${replicas.filter(isHealthy).length} of ${plural(replicas.length, "replica is", "replicas are")} healthy` +
+    (unhealthy > 0 ? `, ${unhealthy} unhealthy` : "") +
     (hasStorageFault ? "; a volume or a disk has a fault, see above" : "");
   const remarks = [
     ...commitLines(replicas),

@@ -80,7 +80,7 @@ describe("the command sock-shop health", () => {
     expect(none).toEqual({
       code: 2,
       stdout: "",
-      stderr: "sock-shop: no machine could be reached: 192.0.2.7: no route; 192.0.2.8: no route\n",
+      stderr: "sock-shop: no machine could be reached: agent-1: no route; agent-2: no route\n",
     });
   });
 

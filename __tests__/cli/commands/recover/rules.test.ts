@@ -213,7 +213,7 @@ test("one of three masters comes back without a second run of jobs, but two are 
 test("a volume on a living host, a node that the state lacks, and a silent or foreign host are refused", () => {
   expect(() => decide(ALONE, PAIR, [B], { db: "missing", files: "data" })).toThrow("move-volume");
   expect(() => decide(undefined, PAIR, [A], MISSING)).toThrow(
-    `does not know these nodes of the cluster: ${B}`,
+    `does not know these machines of the cluster: ${B}`,
   );
   expect(() =>
     requireUsable({ masters: [A], agents: [A] }, [{ host: A, kind: "unreachable", detail: "timeout" }]),

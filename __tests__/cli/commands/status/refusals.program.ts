@@ -105,7 +105,7 @@ describe("refused connections", () => {
     expect(run("status").slice(-6)).toEqual([
       "protected services: 4 of 6; only reporting: queue; not protected: cache",
       ...[IN_BLOG, TO_DB, TO_QUEUE],
-      ...["", "5 of 6 replicas are healthy"],
+      ...["", "5 of 6 replicas are healthy, 1 unhealthy"],
     ]);
   }, 60_000);
 

@@ -34,7 +34,7 @@ it("shows a replica once, with its newest definition, and that it has not been h
     "replica  state    health    agent     address  restarts  image",
     "web-1    running  starting  10.0.1.5  -        0         web:1",
     "",
-    "0 of 1 replica is healthy",
+    "0 of 1 replica is healthy, 1 unhealthy",
   ]);
 });
 

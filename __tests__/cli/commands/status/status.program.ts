@@ -73,7 +73,7 @@ describe("status", () => {
           "web-4 (last state: failed): it keeps crashing",
           "web-5 (never started): no room",
           "",
-          "1 of 5 replicas are healthy",
+          "1 of 5 replicas are healthy, 4 unhealthy",
         ],
       });
     },
