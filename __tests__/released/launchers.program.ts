@@ -28,7 +28,10 @@ jest.mock("../../client/cluster/volumes/backups");
 jest.mock("../../client/cluster/volumes/missing-folders", () => ({ missingFolders: async () => [] }));
 jest.mock("../../client/cluster/volumes/uploads");
 jest.mock("../../client/cluster/volumes/volume-data");
-jest.mock("../../client/terminal/interrupt");
+jest.mock("../../client/terminal/interrupt", () => ({
+  ...jest.createMockFromModule<object>("../../client/terminal/interrupt"),
+  onEndSignals: () => () => undefined,
+}));
 jest.mock("../../client/terminal/print");
 
 const TODAY = { Session, HANDLERS, withoutLauncher, channelTo, TestHost };
