@@ -27,7 +27,6 @@ import type { DeployPlan } from "./summary";
 const AFTER_STOP =
   "stopped; Terraform has written its state. If the update of a service has begun, the masters finish it, or roll it back if it fails.";
 
-/** Options of the command `deploy`. */
 export interface DeployOptions extends ApplyOptions, PlanOptions {
   readonly skipUrlCheck?: boolean;
   /** Whether `run` has started it, for a service of another profile. Nobody confirms that plan. */

@@ -6,7 +6,6 @@ export const PHASES = [
   "destroy-infrastructure",
 ] as const;
 
-/** One of the phases. */
 export type Phase = (typeof PHASES)[number];
 
 /** Commands of a guide that run together. */

@@ -24,6 +24,5 @@ export const OLD_FORMATS: OldFormats = {
 /** For `deploy` and `diff`, after a plan has failed at the gate. */
 export const loadMigration = () => require("./migrate") as typeof import("./migrate");
 
-/** For `recover`. */
 export const loadOldRecovery = () =>
   require("./old-commands-recover") as typeof import("./old-commands-recover");

@@ -19,7 +19,6 @@ export interface KeyFile {
   readonly held?: AgentKey;
 }
 
-/** The key of a project. */
 export interface ProjectKey {
   readonly privateKeyFile: string;
   /** The user must do this before a deploy. `main.ts` needs no change afterwards. */

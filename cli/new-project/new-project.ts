@@ -16,7 +16,6 @@ import { withProgress } from "./run-program";
 import { realSurroundings } from "./surroundings";
 import { writeTemplate } from "./template-files";
 
-/** Options for a new project. */
 export interface NewProjectOptions extends SourceOptions {
   /** Its folder, as the user wrote it. It must be empty or missing. */
   readonly folder: string;

@@ -8,7 +8,6 @@ export interface Basket {
   readonly item: string;
 }
 
-/** One request of a visit. */
 export interface VisitRequest {
   readonly method: "GET" | "POST" | "DELETE";
   readonly path: string;

@@ -27,7 +27,6 @@ export interface ImageVersion {
   readonly isSame?: boolean;
 }
 
-/** An image from a folder. */
 export interface FolderImage {
   /** Without registry and tag. */
   readonly name: string;

@@ -39,7 +39,6 @@ export async function queryJobs(cluster: DeployedCluster): Promise<KnownJobs> {
   return known ?? { jobs: [], isUnknown: true };
 }
 
-/** Names of all jobs. */
 export async function jobNames(cluster: DeployedCluster): Promise<string[]> {
   return (await queryJobs(cluster)).jobs.map(({ job }) => job);
 }

@@ -39,7 +39,6 @@ export interface Template {
   readonly output?: Readonly<Record<string, { readonly value?: unknown }>>;
 }
 
-/** A resource of a template. */
 export interface TemplateResource {
   readonly type: string;
   /** Its logical id. */

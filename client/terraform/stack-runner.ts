@@ -31,7 +31,6 @@ export interface TerraformOptions extends VariableOptions {
   readonly parallelism?: number;
 }
 
-/** Options of a runner. */
 export interface RunnerOptions extends TerraformOptions {
   /** More environment variables for Terraform. */
   readonly environment?: Readonly<Record<string, string>>;
@@ -39,7 +38,6 @@ export interface RunnerOptions extends TerraformOptions {
   readonly isRemoved?: boolean;
 }
 
-/** The scope of a plan. */
 export interface PlanScope {
   /** The only resources to plan, with those that they need. */
   readonly targets?: readonly string[];

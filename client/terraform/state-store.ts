@@ -13,7 +13,6 @@ import { BACKEND_RECORD, dataFolder, selectedWorkspace } from "../stacks/data-fo
 import type { Block } from "../stacks/template";
 import { jsonIn, runTerraform, TerraformFailure, type TerraformRun } from "./run-terraform";
 
-/** Options for a `StateStore`. */
 export interface StateStoreOptions {
   /** Folder of the stack, in which relative paths begin. It need not exist. */
   readonly folder: string;

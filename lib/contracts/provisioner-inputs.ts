@@ -101,5 +101,4 @@ export interface ProvisionerInputs extends DeployProvisionerInputs {
   };
 }
 
-/** The name of a provisioner. */
 export type ProvisionerName = keyof ProvisionerInputs;

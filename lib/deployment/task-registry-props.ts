@@ -55,7 +55,6 @@ export interface LauncherOptions {
   readonly dependsOn?: ITerraformDependable[];
 }
 
-/** Properties for `TaskRegistry`. */
 export interface TaskRegistryProps extends SharedCluster {
   readonly ssh: ResolvedSshAccess;
   readonly options: LauncherOptions;

@@ -24,7 +24,6 @@ export interface MachineAttachment {
   readonly ipv6Count?: number;
 }
 
-/** Properties for `Machine`. */
 export interface MachineProps {
   readonly owner: string;
   /** Last part of the machine's name. */

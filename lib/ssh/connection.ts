@@ -38,7 +38,6 @@ export interface SharedProvisioner {
   readonly after?: readonly string[];
 }
 
-/** A provisioner on a machine. */
 export type MachineProvisioner =
   FileProvisioner | LocalExecProvisioner | RemoteExecProvisioner | SharedProvisioner;
 

@@ -34,7 +34,6 @@ export type { Circumstances } from "./circumstances";
 export type { LabMachine } from "./machine";
 export type { LabCommandResult } from "./machine-access";
 
-/** Options of a lab. */
 export interface LabOptions extends Downloads {
   /** Absolute path of the lab's own folder, which holds its keys and the machines' disks. Created if it is missing. */
   readonly directory: string;

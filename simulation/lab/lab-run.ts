@@ -14,7 +14,6 @@ import { storeAllLogs } from "./machine-logs";
 import { openRoutes } from "./open-routes";
 import { stretched } from "./within";
 
-/** Options of a run of the lab. */
 export interface LabRunOptions extends DisplayOptions {
   /** Folder of the cdktf project. */
   readonly source: string;

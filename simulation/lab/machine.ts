@@ -19,7 +19,6 @@ import type { Accelerator } from "./virtual/accelerator";
 import { GuestAgent } from "./virtual/guest-agent";
 import { stretched } from "./within";
 
-/** Options of a machine. */
 export interface LabMachineOptions extends SeedOptions {
   /** Folder for the machines of a lab. */
   readonly directory: string;

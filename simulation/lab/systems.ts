@@ -40,7 +40,6 @@ export const SYSTEMS = {
   },
 } as const satisfies Readonly<Record<string, LabSystem>>;
 
-/** Name of a system. */
 export type SystemName = keyof typeof SYSTEMS;
 
 /** The system that machines boot without `--system`. */

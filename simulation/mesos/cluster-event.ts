@@ -3,7 +3,6 @@ import type { Resources } from "./resources";
 import type { StatusUpdate } from "./status-update";
 import type { TaskInfo } from "./task-info";
 
-/** An event in a cluster. */
 export type ClusterEvent =
   | { readonly kind: "masterUp"; readonly address: string; readonly id: string }
   | { readonly kind: "masterDown"; readonly address: string; readonly nextId: string }

@@ -16,7 +16,6 @@ import { enterNamespaces, writePrograms } from "./programs";
 /** Answers a connection to an address and a port. @returns false if there is no machine to answer */
 export type ConnectionHandler = (socket: net.Socket, address: string, port: number) => boolean;
 
-/** Options for a sandbox. */
 export interface SandboxOptions {
   /** Folder for its files. */
   readonly directory: string;

@@ -2,7 +2,6 @@ import type { DeployOptions } from "../../deploy/deploy";
 import type { ClusterChoice } from "../../../client/cluster/locate-cluster";
 import { shellWord } from "../../../lib/contracts/shell-word";
 
-/** Options of the command `recover`. */
 export interface RecoverOptions extends DeployOptions, ClusterChoice {
   readonly from?: string;
   /** Ids of backups, by volume. */

@@ -19,7 +19,6 @@ import { downloadImage } from "./download";
 import { type Sides, type Tested, testedImage, testedPin } from "./rules";
 import { findSource, type Source } from "./source";
 
-/** The option `--from`. */
 export interface PromotionOptions {
   readonly from?: string;
   /** Set by `withPromotion`. */

@@ -10,7 +10,6 @@ import type { ReplicaStatus } from "../../../client/cluster/replicas";
 import { onHost } from "../../../client/cluster/ssh/run";
 import type { Declaration } from "../summary/declarations";
 
-/** The response of one master. */
 export interface MasterResponse {
   readonly name: string;
   /** Why it cannot say what runs. A blank one has neither the launcher nor the settings of a node. */

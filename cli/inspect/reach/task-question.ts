@@ -23,7 +23,6 @@ export interface Target extends Port {
   readonly name: string;
 }
 
-/** The result for one port. */
 export interface PortResult {
   readonly outcome: Outcome;
   /** The outcome, and indented lines with the fix. */

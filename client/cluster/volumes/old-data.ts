@@ -19,7 +19,6 @@ export interface OldData {
   readonly time: string;
 }
 
-/** The names for a switch. */
 export interface SwitchNames {
   /** The folder that gets the present data. */
   readonly old: string;

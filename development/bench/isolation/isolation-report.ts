@@ -33,7 +33,6 @@ export interface Transfers {
   readonly pairs: readonly Pair[];
 }
 
-/** All figures of the isolation. */
 export interface IsolationFigures {
   readonly agents: number;
   readonly transfers: readonly Transfers[];

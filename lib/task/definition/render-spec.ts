@@ -26,7 +26,6 @@ export interface VolumeWithTraits extends TaskVolume {
   readonly [TRAITS]?: MountTraits;
 }
 
-/** The spec of a service. */
 export function renderServiceSpec(task: TaskSettings, context?: RoutingContext): TaskSpec {
   return {
     ...renderCommonSpec(task),

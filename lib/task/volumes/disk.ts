@@ -15,7 +15,6 @@ import { instanceIdOf } from "../../ssh/mesos-host";
 import type { CloudAgent } from "./volume-agent";
 import type { OwnVolumeOptions } from "./volumes";
 
-/** Properties for `Disk`. */
 export interface DiskProps extends OwnVolumeOptions {
   readonly clusterName: string;
   readonly volumeName: string;

@@ -28,7 +28,6 @@ export type Requests = AgentRequests &
   TrafficRequests &
   WaitRequests;
 
-/** The name of a request. */
 export type RequestName = keyof Requests;
 /** The parameters of a request. */
 export type ParamsOf<Name extends RequestName> = Requests[Name]["params"];

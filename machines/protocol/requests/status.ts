@@ -116,7 +116,6 @@ export interface JobState {
   readonly volumes?: readonly ListedMount[];
 }
 
-/** A run of a job. */
 export interface JobRun {
   readonly task: string;
   readonly state: string;

@@ -89,7 +89,6 @@ export interface StatusJson {
   };
 }
 
-/** `/state` of an agent. */
 export interface AgentState {
   readonly id: string;
   readonly frameworks?: readonly AgentFramework[];

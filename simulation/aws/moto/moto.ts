@@ -45,7 +45,6 @@ export interface Ec2CallOptions {
   readonly id?: string;
 }
 
-/** A request to AWS. */
 export interface AwsRequest {
   /** @default "POST" */
   readonly method?: string;

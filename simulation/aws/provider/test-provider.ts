@@ -9,7 +9,6 @@ import { serveProvider } from "./provider-server";
 import { reattachEnvironment } from "./reattach";
 import { Schemas } from "./schemas";
 
-/** Options of a test provider. */
 export interface TestProviderOptions {
   /**
    * Folder of the project under test, which contains its `cdktf.json`. The synthesized stacks there show which types are used.

@@ -19,8 +19,6 @@ export const MESOS_RELEASE = {
 /** The name under which every mesos-execute registers. */
 export const EXECUTE_NAME = "mesos-execute instance";
 
-/** Port of a master. */
 export const MASTER_PORT = 5050;
 
-/** Port of an agent. */
 export const AGENT_PORT = 5051;

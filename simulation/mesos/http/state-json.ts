@@ -51,7 +51,6 @@ export function stateJson(state: ClusterState, leader: Leader, name: string | un
   };
 }
 
-/** `/frameworks`. */
 export function frameworksJson(state: ClusterState): JsonObject {
   const render = (framework: Framework) => {
     const own = state.offers.filter((offer) => offer.framework === framework.id);

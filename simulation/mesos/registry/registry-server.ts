@@ -41,7 +41,6 @@ interface Manifest {
   }[];
 }
 
-/** Whether a request is one to a registry. */
 export function isRegistryRequest({ url = "" }: IncomingMessage): boolean {
   return url.startsWith(ROOT);
 }

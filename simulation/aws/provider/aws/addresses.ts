@@ -62,7 +62,6 @@ export function freeAddress(subnetId: string | undefined, world: World): string 
   );
 }
 
-/** A free public address. */
 export function freePublicAddress({ cloud }: Pick<World, "cloud">): string {
   const used = new Set<KnownValue>(cloud.objects().flatMap(({ public_ip }) => public_ip ?? []));
   for (const range of PUBLIC_RANGES.map((written) => parseCidr(written) as Cidr)) {

@@ -13,7 +13,6 @@ export interface Program {
   readonly files?: readonly string[];
 }
 
-/** The programs of Mesos. */
 export const MESOS_PROGRAMS: readonly Program[] = [
   { name: "mesos-master", entry: "mesos/master/main.ts" },
   { name: "mesos-agent", entry: "mesos/agent/main.ts" },

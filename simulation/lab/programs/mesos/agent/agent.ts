@@ -39,7 +39,6 @@ interface Running extends StoredTask {
   isOver: boolean;
 }
 
-/** Address of an agent. */
 export interface AgentAddress {
   readonly ip: string;
   readonly port: number;

@@ -1,7 +1,6 @@
 import { detectLeader } from "../../zookeeper/leader-detector";
 import { isZkUrl, parseZkUrl } from "../../zookeeper/zk-url";
 
-/** Address of a master. */
 export interface MasterAddress {
   readonly host: string;
   readonly port: number;

@@ -18,7 +18,6 @@ export type Gossip =
   /** Request for addresses. */
   | { readonly kind: "space" };
 
-/** State of a connection. */
 export type ConnectionState = "pending" | "established" | "failed";
 
 /** Options and callbacks of a connection. */
