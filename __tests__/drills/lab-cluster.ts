@@ -1,6 +1,5 @@
 import { TASK_DOMAIN } from "../../lib/contracts/task-domain";
-import type { Lab } from "../../simulation/lab";
-import type { LabCommandResult, LabMachine } from "../../simulation/lab";
+import type { Lab, LabCommandResult, LabMachine } from "../../simulation/lab";
 import { stretched, within } from "../../simulation/lab/within";
 import type { SimulatedProject } from "../../simulation/project/simulated-project";
 import { differences, type MesosState, type MesosTaskState, type Served, served } from "./cluster-state";

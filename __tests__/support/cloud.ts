@@ -4,15 +4,12 @@ import { join } from "node:path";
 
 import { awsProvider } from "../../simulation/aws/provider/aws/aws-provider";
 import { Bindings } from "../../simulation/aws/provider/bindings";
-import { Cloud } from "../../simulation/aws/provider/cloud";
-import type { CloudObject } from "../../simulation/aws/provider/cloud";
+import { Cloud, type CloudObject } from "../../simulation/aws/provider/cloud";
 import type { CloudHooks } from "../../simulation/aws/provider/hooks";
-import { Lifecycle } from "../../simulation/aws/provider/lifecycle";
-import type { ResourceType } from "../../simulation/aws/provider/lifecycle";
+import { Lifecycle, type ResourceType } from "../../simulation/aws/provider/lifecycle";
 import { planChange } from "../../simulation/aws/provider/plan";
 import { Schemas } from "../../simulation/aws/provider/schemas";
-import { conform } from "../../simulation/aws/provider/value";
-import type { Fields } from "../../simulation/aws/provider/value";
+import { conform, type Fields } from "../../simulation/aws/provider/value";
 
 const REGION = "eu-west-1";
 const schemas = new Schemas(new Bindings("aws", join(__dirname, "..", "..")), awsProvider);

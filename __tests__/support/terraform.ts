@@ -5,8 +5,7 @@ import { dirname, join } from "node:path";
 
 import { App } from "cdktf";
 
-import { startTestProvider } from "../../simulation/aws/provider";
-import type { CloudHooks, TestProvider } from "../../simulation/aws/provider";
+import { type CloudHooks, startTestProvider, type TestProvider } from "../../simulation/aws/provider";
 
 const REPOSITORY = join(__dirname, "..", "..");
 

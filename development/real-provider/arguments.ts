@@ -1,7 +1,6 @@
 import type { Limits } from "../../simulation/aws/provider/limits";
 import type { Block, ValueType } from "../../simulation/aws/provider/schema";
-import { isFields } from "../../simulation/aws/provider/value";
-import type { Fields, Value } from "../../simulation/aws/provider/value";
+import { type Fields, isFields, type Value } from "../../simulation/aws/provider/value";
 
 /** An argument of a type, which may be in blocks. */
 export interface Argument {

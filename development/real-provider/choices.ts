@@ -1,6 +1,5 @@
 import type { Combination } from "../../simulation/aws/provider/combination";
-import { isAbsent } from "../../simulation/aws/provider/value";
-import type { Fields } from "../../simulation/aws/provider/value";
+import { type Fields, isAbsent } from "../../simulation/aws/provider/value";
 import { withValue } from "./arguments";
 import type { QueriedType } from "./queried-type";
 

@@ -1,7 +1,6 @@
 import { counterpart } from "../../simulation/aws/provider/plan";
 import type { Block, NestedBlock } from "../../simulation/aws/provider/schema";
-import { instancesOf, isFields, isList } from "../../simulation/aws/provider/value";
-import type { Fields, Value } from "../../simulation/aws/provider/value";
+import { type Fields, instancesOf, isFields, isList, type Value } from "../../simulation/aws/provider/value";
 
 /**
  * The existing object, into which the configuration is merged as Terraform does before it asks a provider for a plan.

@@ -1,7 +1,13 @@
 import type { Block, NestedBlock, ValueType } from "../../simulation/aws/provider/schema";
 import { settle } from "../../simulation/aws/provider/settle";
-import { instancesOf, isFields, isList, UNKNOWN } from "../../simulation/aws/provider/value";
-import type { Fields, Value } from "../../simulation/aws/provider/value";
+import {
+  type Fields,
+  instancesOf,
+  isFields,
+  isList,
+  UNKNOWN,
+  type Value,
+} from "../../simulation/aws/provider/value";
 import { proposedState } from "./proposed-state";
 import { typedConfig } from "./typed-config";
 

@@ -1,8 +1,7 @@
 import type { Combination } from "../../simulation/aws/provider/combination";
 import type { Limits } from "../../simulation/aws/provider/limits";
 import type { Block } from "../../simulation/aws/provider/schema";
-import { isAbsent, valuesAt } from "../../simulation/aws/provider/value";
-import type { Fields, Value } from "../../simulation/aws/provider/value";
+import { type Fields, isAbsent, type Value, valuesAt } from "../../simulation/aws/provider/value";
 import { type Argument, argumentsOf, samplesOf, withValue } from "./arguments";
 import {
   type QueriedAws,

@@ -1,6 +1,5 @@
 import type { Block, NestedBlock, ValueType } from "../../simulation/aws/provider/schema";
-import { conform, isFields } from "../../simulation/aws/provider/value";
-import type { Fields } from "../../simulation/aws/provider/value";
+import { conform, type Fields, isFields } from "../../simulation/aws/provider/value";
 import { decodeValue, type DynamicValue, encodeValue } from "../../simulation/aws/provider/wire-value";
 import { type QueriedAws, blockOf, type Kind, type ObjectPlan, type Refusal } from "./queried-aws";
 import { type ProviderClient, startProvider } from "./provider-client";

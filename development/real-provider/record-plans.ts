@@ -1,8 +1,14 @@
 import type { Condition } from "../../simulation/aws/provider/combination";
 import type { RecordedRules } from "../../simulation/aws/provider/recorded-rules";
 import type { Block } from "../../simulation/aws/provider/schema";
-import { instancesOf, isAbsent, isKnown } from "../../simulation/aws/provider/value";
-import type { Fields, KnownValue, Value } from "../../simulation/aws/provider/value";
+import {
+  type Fields,
+  instancesOf,
+  isAbsent,
+  isKnown,
+  type KnownValue,
+  type Value,
+} from "../../simulation/aws/provider/value";
 import { type Argument, elementOf, OF_ALL_TYPES, topOf, withValue } from "./arguments";
 import type { QueriedType } from "./queried-type";
 import { type Choice, choicesOf } from "./choices";

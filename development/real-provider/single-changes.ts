@@ -1,6 +1,12 @@
 import type { Attribute, Block, ValueType } from "../../simulation/aws/provider/schema";
-import { isFields, isList, sameValue, UNKNOWN } from "../../simulation/aws/provider/value";
-import type { Fields, Value } from "../../simulation/aws/provider/value";
+import {
+  type Fields,
+  isFields,
+  isList,
+  sameValue,
+  UNKNOWN,
+  type Value,
+} from "../../simulation/aws/provider/value";
 
 /** A configuration that differs from another one in one argument. */
 export interface SingleChange {

@@ -1,7 +1,6 @@
 import { type Block as Arguments, allResourcesOf, type Template } from "../../client/stacks/template";
 import type { Block } from "../../simulation/aws/provider/schema";
-import { isFields, isList } from "../../simulation/aws/provider/value";
-import type { Fields, Value } from "../../simulation/aws/provider/value";
+import { type Fields, isFields, isList, type Value } from "../../simulation/aws/provider/value";
 import { typedConfig } from "./typed-config";
 
 /** Arguments of every resource that Terraform keeps to itself. */

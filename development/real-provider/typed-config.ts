@@ -1,6 +1,12 @@
 import type { Block, NestedBlock, ValueType } from "../../simulation/aws/provider/schema";
-import { isFields, isList, sameValue, UNKNOWN } from "../../simulation/aws/provider/value";
-import type { Fields, Value } from "../../simulation/aws/provider/value";
+import {
+  type Fields,
+  isFields,
+  isList,
+  sameValue,
+  UNKNOWN,
+  type Value,
+} from "../../simulation/aws/provider/value";
 
 /**
  * A configuration in the exact form of a block, as Terraform sends it to a provider: missing parts are null or empty, and texts

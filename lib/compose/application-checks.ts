@@ -2,7 +2,7 @@ import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { PropertyError, ValidationError } from "../errors";
 import { validateNetworks, validateRouteNetworks } from "../network/cidr-checks";
-import { guestOn } from "../private/environments";
+import { declaredName, guestOn } from "../private/environments";
 import { TaskRegistry } from "../deployment/task-registry";
 import { validateProtection } from "../task/properties/protection-checks";
 import { TASK_RULES } from "../task/properties/task-rules";
@@ -15,7 +15,6 @@ import type { ReadProject } from "./reading/project";
 import { entriesOf, find, membersOf } from "./reading/tree";
 import { invalid, validateKnown, validateKnownList } from "../private/value-checks";
 import { statsOf } from "../private/file-kind";
-import { declaredName } from "../private/environments";
 import { deployedIdOf } from "../private/construct-paths";
 
 const PROPS: PropertyKinds<ComposeApplicationProps> = {

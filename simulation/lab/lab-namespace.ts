@@ -1,5 +1,4 @@
-import { ChildProcess, spawn } from "node:child_process";
-import type { StdioOptions } from "node:child_process";
+import { ChildProcess, spawn, type StdioOptions } from "node:child_process";
 import { once } from "node:events";
 import type * as net from "node:net";
 import * as path from "node:path";

@@ -1,5 +1,4 @@
-import { spawn } from "node:child_process";
-import type { ChildProcess } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { ORIGINAL_PROJECT } from "../../lib/contracts/context-keys";
@@ -16,8 +15,7 @@ import { SIMULATED_SHELL, SIMULATED_VARIABLE } from "../../client/terraform/aws-
 import { WITHOUT_AWS } from "../terraform/real-provider/loopback-aws";
 import { CALLS_FILE, RealProvider } from "../terraform/real-provider/real-provider";
 import { builderFolder, TerraformSandbox } from "../terraform/terraform-sandbox";
-import { startTestProvider } from "../aws/provider";
-import type { TestProvider } from "../aws/provider";
+import { startTestProvider, type TestProvider } from "../aws/provider";
 import { reattachEnvironment } from "../aws/provider/reattach";
 import { cdktfCli, LATE_MODULES } from "../../client/stacks/cdktf-cli";
 import { type CommandRun, outputOf } from "./command-run";

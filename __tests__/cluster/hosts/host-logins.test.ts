@@ -3,9 +3,8 @@ import { TerraformStack, Testing } from "cdktf";
 
 import { HostCluster, type HostClusterProps, MesosTask } from "../../../lib";
 import { connectionsIn } from "../../../simulation/terraform/connections";
-import { allResourcesOf, type Template } from "../../../client/stacks/template";
+import { allLocalProvisionersOf, allResourcesOf, type Template } from "../../../client/stacks/template";
 import { testApp } from "../../support/stacks";
-import { allLocalProvisionersOf } from "../../../client/stacks/template";
 
 const SSH = { privateKeyFile: "/keys/all", user: "me" };
 

@@ -1,5 +1,4 @@
-import type { ClusterState } from "../../../simulation/mesos/cluster-state";
-import { liveTasks, runningAnywhere } from "../../../simulation/mesos/cluster-state";
+import { type ClusterState, liveTasks, runningAnywhere } from "../../../simulation/mesos/cluster-state";
 import { agentFrameworksJson } from "../../../simulation/mesos/http/executor-json";
 import { stateJson } from "../../../simulation/mesos/http/state-json";
 import { healthUpdate } from "../../../simulation/mesos/status-update";

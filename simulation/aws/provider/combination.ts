@@ -1,6 +1,5 @@
 import type { Problem } from "./problem";
-import { type Computed, isAbsent, isFields, UNKNOWN, valuesAt } from "./value";
-import type { Fields, Value } from "./value";
+import { type Computed, type Fields, isAbsent, isFields, UNKNOWN, type Value, valuesAt } from "./value";
 
 /** Values of arguments with which something holds. */
 export type Condition = Readonly<Record<string, readonly Value[]>>;

@@ -1,5 +1,4 @@
-import { BindingSource } from "./binding-source";
-import type { HclEntry, Member } from "./binding-source";
+import { BindingSource, type HclEntry, type Member } from "./binding-source";
 import type { Attribute, Block, NestedBlock, Nesting, ValueType } from "./schema";
 
 /** Schema of the resource or data source that a file of the bindings describes. */

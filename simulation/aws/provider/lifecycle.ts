@@ -6,8 +6,7 @@ import { CloudError } from "./problem";
 import type { Rules, World } from "./rules";
 import type { Block } from "./schema";
 import { fillUnknown, settle } from "./settle";
-import { type Computed, conform, UNKNOWN } from "./value";
-import type { Fields } from "./value";
+import { type Computed, conform, type Fields, UNKNOWN } from "./value";
 
 /** A resource type with its schema and its rules. */
 export interface ResourceType {

@@ -1,7 +1,6 @@
 import { type Format, formatProblem } from "./formats";
 import type { Problem } from "./problem";
-import { isList, valuesAt } from "./value";
-import type { Fields, Value } from "./value";
+import { type Fields, isList, type Value, valuesAt } from "./value";
 
 /** Lowest and highest value; null for no limit. */
 export type Range = readonly [number | null, number | null];

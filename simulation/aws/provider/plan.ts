@@ -2,8 +2,17 @@ import { combinationProblems, isMet } from "./combination";
 import type { Problem } from "./problem";
 import type { Change, Rules } from "./rules";
 import type { Block, NestedBlock } from "./schema";
-import { type Computed, instancesOf, isAbsent, isFields, isList, sameValue, UNKNOWN } from "./value";
-import type { Fields, Value } from "./value";
+import {
+  type Computed,
+  type Fields,
+  instancesOf,
+  isAbsent,
+  isFields,
+  isList,
+  sameValue,
+  UNKNOWN,
+  type Value,
+} from "./value";
 
 /** A request from Terraform for a plan. */
 export interface PlanRequest {

@@ -1,8 +1,7 @@
 import type { Bindings } from "./bindings";
 import { deriveProviderSchema, deriveSchema } from "./derive-schema";
 import type { ProviderDefinition } from "./provider-definition";
-import { mapAttributes } from "./schema";
-import type { Block } from "./schema";
+import { type Block, mapAttributes } from "./schema";
 
 /** Schemas of one provider, each derived at its first use. */
 export class Schemas {

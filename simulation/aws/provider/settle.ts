@@ -1,6 +1,5 @@
 import type { Attribute, Block, NestedBlock, ValueType } from "./schema";
-import { isFields, isKnown, isList, UNKNOWN } from "./value";
-import type { Fields, KnownValue, Value } from "./value";
+import { type Fields, isFields, isKnown, isList, type KnownValue, UNKNOWN, type Value } from "./value";
 
 /** Replaces the unknown parts of a planned value with the offered ones. Parts that the plan has fixed stay. */
 export function fillUnknown(planned: Value, offered: Value | undefined): Value {

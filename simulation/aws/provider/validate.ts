@@ -3,8 +3,7 @@ import { limitProblems } from "./limits";
 import type { Problem } from "./problem";
 import type { Rules } from "./rules";
 import type { Block } from "./schema";
-import { instancesOf } from "./value";
-import type { Fields } from "./value";
+import { type Fields, instancesOf } from "./value";
 
 /** Problems that a provider finds in a configuration after Terraform itself has checked it against the schema. */
 export function validateConfig(block: Block, rules: Rules, config: Fields): Problem[] {

@@ -1,7 +1,6 @@
 import { decode, encode, ExtensionCodec, ExtData } from "@msgpack/msgpack";
 
-import { UNKNOWN } from "./value";
-import type { KnownValue, Value } from "./value";
+import { type KnownValue, UNKNOWN, type Value } from "./value";
 
 /** A value in the protocol's format: MessagePack, or JSON in stored state. */
 export interface DynamicValue {

@@ -1,8 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import type { ImageManifest } from "../image";
-import type { DockerFetcher, ImageParts } from "./docker-fetcher";
-import { partsOf } from "./docker-fetcher";
+import { type DockerFetcher, type ImageParts, partsOf } from "./docker-fetcher";
 import { type ImageName } from "./image-name";
 import { type AsRoot, copyLayers, removeFiles, unpackLayer } from "./layers";
 

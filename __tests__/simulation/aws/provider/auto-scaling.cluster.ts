@@ -1,7 +1,11 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { describeTerraform, terraformProject } from "../../../support/terraform";
-import type { Json, TerraformProject } from "../../../support/terraform";
+import {
+  describeTerraform,
+  type Json,
+  terraformProject,
+  type TerraformProject,
+} from "../../../support/terraform";
 
 const PASSWORD = "correct horse";
 

@@ -1,6 +1,5 @@
 import { type Combination, combinationProblems } from "../../../../simulation/aws/provider/combination";
-import { UNKNOWN } from "../../../../simulation/aws/provider/value";
-import type { Fields } from "../../../../simulation/aws/provider/value";
+import { type Fields, UNKNOWN } from "../../../../simulation/aws/provider/value";
 
 const NAMES: Combination = { kind: "conflicts", argument: "name", with: ["prefix"] };
 const SOURCE: Combination = { kind: "exactly-one", of: ["cidr", "group"] };

@@ -1,7 +1,6 @@
 import { join } from "node:path";
 
-import { Bindings } from "../../../../simulation/aws/provider/bindings";
-import type { BindingKind, ProviderName } from "../../../../simulation/aws/provider/bindings";
+import { type BindingKind, Bindings, type ProviderName } from "../../../../simulation/aws/provider/bindings";
 import { deriveProviderSchema, deriveSchema } from "../../../../simulation/aws/provider/derive-schema";
 import type { Attribute, Block, NestedBlock } from "../../../../simulation/aws/provider/schema";
 

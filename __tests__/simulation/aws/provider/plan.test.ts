@@ -1,12 +1,10 @@
 import { awsProvider } from "../../../../simulation/aws/provider/aws/aws-provider";
 import { nullProvider } from "../../../../simulation/aws/provider/null/null-provider";
-import { planChange } from "../../../../simulation/aws/provider/plan";
-import type { PlanRequest } from "../../../../simulation/aws/provider/plan";
+import { planChange, type PlanRequest } from "../../../../simulation/aws/provider/plan";
 import type { Rules } from "../../../../simulation/aws/provider/rules";
 import type { Attribute, Block, NestedBlock } from "../../../../simulation/aws/provider/schema";
 import { validateConfig } from "../../../../simulation/aws/provider/validate";
-import { UNKNOWN } from "../../../../simulation/aws/provider/value";
-import type { Fields } from "../../../../simulation/aws/provider/value";
+import { type Fields, UNKNOWN } from "../../../../simulation/aws/provider/value";
 
 const optional = (name: string): Attribute => ({
   name,

@@ -4,8 +4,12 @@ import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { Subnet } from "@cdktf/provider-aws/lib/subnet";
 import { Vpc } from "@cdktf/provider-aws/lib/vpc";
 
-import { describeTerraform, terraformProject } from "../../../support/terraform";
-import type { Json, TerraformProject } from "../../../support/terraform";
+import {
+  describeTerraform,
+  type Json,
+  terraformProject,
+  type TerraformProject,
+} from "../../../support/terraform";
 
 function stack(resource: Json, provider: Json = { region: "eu-west-1" }): Json {
   return {

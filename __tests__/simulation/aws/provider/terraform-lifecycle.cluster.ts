@@ -1,6 +1,11 @@
 import type { CloudHooks } from "../../../../simulation/aws/provider";
-import { describeTerraform, terraformProject } from "../../../support/terraform";
-import type { Json, StackFolder, TerraformProject } from "../../../support/terraform";
+import {
+  describeTerraform,
+  type Json,
+  type StackFolder,
+  terraformProject,
+  type TerraformProject,
+} from "../../../support/terraform";
 
 /** A stack with one of everything a node needs. */
 function stack(change: { agentType?: string; masterAddress?: string; userData?: string } = {}): Json {

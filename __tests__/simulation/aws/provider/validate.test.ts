@@ -4,8 +4,7 @@ import { awsProvider } from "../../../../simulation/aws/provider/aws/aws-provide
 import { Bindings } from "../../../../simulation/aws/provider/bindings";
 import { Schemas } from "../../../../simulation/aws/provider/schemas";
 import { validateConfig } from "../../../../simulation/aws/provider/validate";
-import { UNKNOWN } from "../../../../simulation/aws/provider/value";
-import type { Fields } from "../../../../simulation/aws/provider/value";
+import { type Fields, UNKNOWN } from "../../../../simulation/aws/provider/value";
 
 const schemas = new Schemas(new Bindings("aws", join(__dirname, "../../../..")), awsProvider);
 

@@ -2,8 +2,17 @@ import type { CloudHooks } from "../hooks";
 import type { CloudObject } from "../cloud";
 import { CloudError } from "../problem";
 import type { Rules, World } from "../rules";
-import { blocksIn, isAbsent, isFields, isList, sameValue, UNKNOWN } from "../value";
-import type { Fields, KnownValue, Value } from "../value";
+import {
+  blocksIn,
+  type Fields,
+  isAbsent,
+  isFields,
+  isList,
+  type KnownValue,
+  sameValue,
+  UNKNOWN,
+  type Value,
+} from "../value";
 import { text, texts } from "./checks";
 import { INSTANCE } from "./instance";
 import { arn, identity, newName } from "./naming";

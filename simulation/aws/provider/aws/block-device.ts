@@ -1,5 +1,4 @@
-import { blocksIn, isFields } from "../value";
-import type { Fields, KnownValue, Value } from "../value";
+import { blocksIn, type Fields, isFields, type KnownValue, type Value } from "../value";
 import type { World } from "../rules";
 import { text } from "./checks";
 import { arn, newId } from "./naming";

@@ -1,7 +1,6 @@
 import type { Change, Settings } from "../rules";
 import type { Block } from "../schema";
-import { isFields, UNKNOWN } from "../value";
-import type { Fields, Value } from "../value";
+import { type Fields, isFields, UNKNOWN, type Value } from "../value";
 
 /** Plans the region and the complete tags of every type that has these attributes. A `tags_all` of the user has no effect. */
 export function completeAwsPlan(block: Block, { config, planned }: Change, settings: Settings): void {

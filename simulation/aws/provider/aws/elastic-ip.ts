@@ -1,8 +1,7 @@
 import type { CloudObject } from "../cloud";
 import { CloudError } from "../problem";
 import type { Change, Rules, World } from "../rules";
-import { type Computed, sameValue, UNKNOWN } from "../value";
-import type { Fields } from "../value";
+import { type Computed, type Fields, sameValue, UNKNOWN } from "../value";
 import { freePublicAddress, vpcOf } from "./addresses";
 import { text } from "./checks";
 import { hasInternetGateway } from "./internet-gateway";

@@ -1,5 +1,4 @@
-import { blocksIn } from "../value";
-import type { Fields } from "../value";
+import { blocksIn, type Fields } from "../value";
 import { texts } from "./checks";
 
 /** Values of each `filter` block of a data source, by the filter's name. */

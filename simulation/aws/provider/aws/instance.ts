@@ -1,8 +1,7 @@
 import type { CloudObject } from "../cloud";
 import { CloudError } from "../problem";
 import type { Change, Rules, World } from "../rules";
-import { blocksIn, type Computed, sameValue, UNKNOWN } from "../value";
-import type { Fields } from "../value";
+import { blocksIn, type Computed, type Fields, sameValue, UNKNOWN } from "../value";
 import { elasticAddress, freeAddress, freePublicAddress, refuseAddresses, vpcOf } from "./addresses";
 import { volumes } from "./block-device";
 import { text, texts } from "./checks";

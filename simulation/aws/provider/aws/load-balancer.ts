@@ -2,8 +2,7 @@ import { randomBytes } from "node:crypto";
 
 import { CloudError } from "../problem";
 import type { Rules, World } from "../rules";
-import { blocksIn, type Computed } from "../value";
-import type { Fields, Value } from "../value";
+import { blocksIn, type Computed, type Fields, type Value } from "../value";
 import { vpcOf } from "./addresses";
 import { text, texts } from "./checks";
 import { refuseDualStack } from "./ipv6";

@@ -2,8 +2,7 @@ import { randomBytes } from "node:crypto";
 
 import type { CloudObject } from "../cloud";
 import type { Change, Rules, World } from "../rules";
-import { sameValue, UNKNOWN } from "../value";
-import type { Fields } from "../value";
+import { type Fields, sameValue, UNKNOWN } from "../value";
 import { freeAddress, refuseAddresses, vpcOf } from "./addresses";
 import { refuseWhileUsed, text, texts } from "./checks";
 import { ipv6Addresses, planIpv6Addresses } from "./ipv6";

@@ -1,7 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import type { TestMachine, TestProgram } from "./test-machine";
-import { comesTrue } from "./test-machine";
+import { comesTrue, type TestMachine, type TestProgram } from "./test-machine";
 
 /** Secrets of a test cluster. */
 export const SECRETS = {
