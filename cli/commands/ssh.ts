@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { Command } from "commander";
 import { cluster } from "../../client/cluster/chosen-cluster";
-import { hostOf } from "../../client/cluster/nodes";
+import { resolveMachine } from "../../client/cluster/nodes";
 import { explainFailedSsh } from "../../client/cluster/ssh/changed-host-key";
 import { SSH_COULD_NOT_CONNECT, sshArgs } from "../../client/cluster/ssh/ssh-args";
 import { WHERE_TO_RUN } from "../command-line/help";
@@ -22,7 +22,7 @@ export const command: Command = new Command("ssh")
   .addHelpText("after", HELP)
   .action(async (node: string, args: string[]) => {
     const deployed = await cluster();
-    const login = sshArgs(deployed, await hostOf(deployed, node), "own");
+    const login = sshArgs(deployed, await resolveMachine(deployed, node), "own");
     // The arguments may be options of ssh, such as -L.
     const { status } = spawnSync("ssh", [...login, ...args], { stdio: "inherit" });
     if (status === SSH_COULD_NOT_CONNECT) explainFailedSsh(login);

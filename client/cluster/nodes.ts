@@ -17,8 +17,8 @@ export const PRIVATE_ADDRESS =
  *
  * @throws Error that lists all nodes, when this is none of them
  */
-export async function hostOf(cluster: DeployedCluster, node: string): Promise<string> {
-  const host = await findHost(cluster, node);
+export async function resolveMachine(cluster: DeployedCluster, node: string): Promise<string> {
+  const host = await findMachine(cluster, node);
   if (host !== undefined) return host;
   const names = allHosts(cluster).map((one) => machineName(cluster, one));
   throw new Error(
@@ -31,7 +31,7 @@ export async function hostOf(cluster: DeployedCluster, node: string): Promise<st
  *
  * @throws Error with the message of ssh, if the outputs give this address to a node that accepts no login
  */
-export async function findHost(cluster: DeployedCluster, node: string): Promise<string | undefined> {
+export async function findMachine(cluster: DeployedCluster, node: string): Promise<string | undefined> {
   const [hosts, numbered] = [allHosts(cluster), numberedNames(cluster)];
   const found =
     hosts.find((host) => machineName(cluster, host) === node) ??

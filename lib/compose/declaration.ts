@@ -33,7 +33,7 @@ export interface Declaration {
 }
 
 /** The keys of a service from which a property may come. */
-const ORIGINS: Readonly<Record<string, readonly string[]>> = {
+const KEYS_BY_PROPERTY: Readonly<Record<string, readonly string[]>> = {
   image: ["build", "image"],
   command: ["entrypoint"],
   args: ["command"],
@@ -172,7 +172,9 @@ function attempt<Result>(service: ComposeService, action: () => Result, checked 
   } catch (error) {
     if (!(error instanceof ValidationError)) throw error;
     const [property = ""] = (error.property ?? checked).split(/\W/);
-    const key = [...(ORIGINS[property] ?? []), property].find((one) => find(service.tree, one) !== undefined);
+    const key = [...(KEYS_BY_PROPERTY[property] ?? []), property].find(
+      (one) => find(service.tree, one) !== undefined,
+    );
     const path = key === undefined || property in service.options ? [] : [key];
     const isOfContext = path[0] === "build" && error instanceof PropertyError && error.property === "image";
     if (property in defined(service.options) && (key === undefined || !MERGED.includes(property)))

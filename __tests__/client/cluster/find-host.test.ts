@@ -1,5 +1,5 @@
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
-import { findHost } from "../../../client/cluster/nodes";
+import { findMachine } from "../../../client/cluster/nodes";
 import { onEach } from "../../../client/cluster/ssh/run";
 
 jest.mock("../../../client/cluster/ssh/run", () => ({ onEach: jest.fn() }));
@@ -22,5 +22,5 @@ it.each([
   });
   const cluster = { masters: ["m"], agents, nodeAddresses } as unknown as DeployedCluster;
 
-  expect([await findHost(cluster, "10.0.0.2"), asked]).toEqual([owner, expected]);
+  expect([await findMachine(cluster, "10.0.0.2"), asked]).toEqual([owner, expected]);
 });

@@ -1,7 +1,7 @@
 import { namedMachine } from "../../../cli/commands/accept-host-key/machines";
 import { clusterOf, type DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { allHosts, machineName, withMachineNames, withMasters } from "../../../client/cluster/machine-names";
-import { findHost } from "../../../client/cluster/nodes";
+import { findMachine } from "../../../client/cluster/nodes";
 import { type MachineOutput, ownOutputs } from "../../../client/cluster/outputs/cluster-outputs";
 import { sampleStack } from "../../cli/deploy/progress/sample-stack";
 
@@ -43,7 +43,7 @@ describe.each([
   });
 
   it("ssh and accept-host-key take that name", async () => {
-    expect(await Promise.all(names.map((name) => findHost(deployed, name)))).toEqual(hosts);
+    expect(await Promise.all(names.map((name) => findMachine(deployed, name)))).toEqual(hosts);
     expect(names.map((name) => namedMachine(deployed, name).host)).toEqual(hosts);
   });
 });
@@ -51,7 +51,7 @@ describe.each([
 it("commands also take the number of a machine that has another name", async () => {
   const deployed = cluster([at(1, { name: "attic" })], [at(2), at(3, { name_in_group: "agent-big-1" })]);
 
-  expect([await findHost(deployed, "master-1"), await findHost(deployed, "agent-2")]).toEqual([
+  expect([await findMachine(deployed, "master-1"), await findMachine(deployed, "agent-2")]).toEqual([
     "192.0.2.1",
     "192.0.2.3",
   ]);

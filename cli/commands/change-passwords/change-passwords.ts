@@ -6,7 +6,7 @@ import { aws, placeOptions, roleNote } from "../../../client/cluster/aws-cli";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { allHosts, machineName, withMasters } from "../../../client/cluster/machine-names";
 import { suspendReboots } from "../../../client/cluster/machines/night-reboots";
-import { hostOf } from "../../../client/cluster/nodes";
+import { resolveMachine } from "../../../client/cluster/nodes";
 import { operating } from "../../../client/cluster/operations";
 import { isHealthy, isStopped } from "../../../client/cluster/replicas";
 import { becomesHealthy } from "../../../client/cluster/service-control";
@@ -94,7 +94,9 @@ async function awaitServices(cluster: DeployedCluster, services: readonly string
 /** Checks the machines, asks, and plans. The cluster stays as it is. */
 async function prepare(deployer: PhasedDeployer, options: ChangeOptions): Promise<Prepared> {
   const resources = passwordResources(deployer.home.template, deployer.path);
-  const skipped = await Promise.all((options.skip ?? []).map((node) => hostOf(deployer.cluster, node)));
+  const skipped = await Promise.all(
+    (options.skip ?? []).map((node) => resolveMachine(deployer.cluster, node)),
+  );
   const cluster = await reachablePart(deployer.cluster, skipped);
   const state = await deployer.state();
   const groups = state.filter(({ address }) => resources.groups.includes(address));

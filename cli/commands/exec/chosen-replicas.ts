@@ -1,6 +1,6 @@
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { machineName } from "../../../client/cluster/machine-names";
-import { findHost } from "../../../client/cluster/nodes";
+import { findMachine } from "../../../client/cluster/nodes";
 import {
   replicaName,
   replicasAmong,
@@ -35,7 +35,7 @@ export async function loginHost(
   replica: ReplicaStatus,
   task: TaskStatus,
 ): Promise<string> {
-  const host = await findHost(deployed, task.agent);
+  const host = await findMachine(deployed, task.agent);
   if (host === undefined) {
     throw new Error(
       `${replicaName(replica)} runs on ${machineName(deployed, task.agent)}, which accepts no login or is not in the stack's outputs, like agents that AWS manages`,

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { machineName } from "../../../client/cluster/machine-names";
 import { mastersOf } from "../../../client/cluster/launcher";
-import { hostOf } from "../../../client/cluster/nodes";
+import { resolveMachine } from "../../../client/cluster/nodes";
 import { queryReplicas, replicaName, type ReplicaStatus } from "../../../client/cluster/replicas";
 import { volumeNamed } from "../../../client/cluster/volumes/deployed-volumes";
 import { COMMAND, progress } from "../../../client/terminal/print";
@@ -37,7 +37,7 @@ async function freeCapacity(cluster: DeployedCluster, done: Set<string>): Promis
   const { host, agent: declared } = volumeNamed(cluster, volume.name);
   const agent = machineName(cluster, declared);
   for (const replica of replicas.filter(mayRestart)) {
-    if ((await hostOf(cluster, replica.mesos[0]?.agent ?? "")) !== host) continue;
+    if ((await resolveMachine(cluster, replica.mesos[0]?.agent ?? "")) !== host) continue;
     progress(`restarting ${replicaName(replica)}, to free capacity for ${waiting.service} on ${agent}`);
     done.add(replicaName(replica));
     await mastersOf(cluster).all("restart-replica", { replica: replicaName(replica) });

@@ -6,7 +6,7 @@ import { skipSynthOption, withEditsOption } from "../../command-line/deploy-opti
 import { applyPreservingMachines, type ApplyOptions, checkPlan } from "../../deploy/machines/machine-stack";
 import type { EditOptions } from "../../deploy/machines/other-edits";
 import { buildsAndChecks } from "../../deploy/prepare-first";
-import { hostOf } from "../../../client/cluster/nodes";
+import { resolveMachine } from "../../../client/cluster/nodes";
 import { operating } from "../../../client/cluster/operations";
 import { queryJobs } from "../../../client/cluster/jobs";
 import { queryReplicas, type ReplicaStatus } from "../../../client/cluster/replicas";
@@ -152,7 +152,7 @@ async function moveTask(cluster: DeployedCluster, task: DeclaredTask): Promise<v
   const { name, volumes } = task;
   const running = sourceOf(await queryReplicas(cluster), task);
   if (running === undefined) return;
-  const host = await hostOf(cluster, running.agent);
+  const host = await resolveMachine(cluster, running.agent);
   const freezer = startVolumeData(cluster, host, "hold", running.task);
   const alive = setInterval(() => freezer.input.write("\n"), ALIVE_MS);
   try {

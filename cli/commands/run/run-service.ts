@@ -2,7 +2,7 @@ import { fstatSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { machineName } from "../../../client/cluster/machine-names";
-import { findHost } from "../../../client/cluster/nodes";
+import { findMachine } from "../../../client/cluster/nodes";
 import { newSignature } from "../../../client/cluster/releases/checkout";
 import { launchingMaster } from "../../../client/cluster/run-once";
 import { COMMAND, progress, warn } from "../../../client/terminal/print";
@@ -67,7 +67,7 @@ async function attach(cluster: DeployedCluster, run: OneRun, session: Session): 
   try {
     const { framework, agent } = (await run.held) ?? {};
     if (framework === undefined || agent === undefined) return (await run.ended) || 2;
-    const host = await findHost(cluster, agent).catch((error: Error) => void warn(error.message));
+    const host = await findMachine(cluster, agent).catch((error: Error) => void warn(error.message));
     if (run.isInterrupted) return await run.ended;
     if (host === undefined)
       return `its agent ${machineName(cluster, agent)} accepts no login, like those that AWS scales`;

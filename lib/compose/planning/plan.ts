@@ -21,7 +21,7 @@ import { memoryMountsOf, ServiceMounts } from "./mounts";
 import { listeningPorts, namesOf, reportNetwork, separates } from "./network";
 import { restartsOf, ServiceOrder } from "./order";
 import { withoutUnusedBuilds } from "./pull-policy";
-import { replicasOf, scalingOf, sizeOf } from "./resources";
+import { replicasOf, scalingOf, resourcesOf } from "./resources";
 import { withRestrictions } from "./restrictions";
 import { secretsOf } from "./secrets";
 import { ComposeService } from "./service";
@@ -103,7 +103,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
       environment: Object.fromEntries(secrets.environment),
       ...(!isJob && loadSec > 0 && { startTimeoutSec: DEFAULT_START_TIMEOUT_SEC + loadSec }),
       ...processOf(service, secrets),
-      ...sizeOf(service),
+      ...resourcesOf(service),
       ...placementOf(service, isJob),
       ...memoryMountsOf(service, mounts.of(service)),
       ...namesOf(service, services),

@@ -18,7 +18,7 @@ export function mebibytes(bytes: number | undefined): number | undefined {
 }
 
 /** The CPUs and memory that a service states or probably needs, and its limits. */
-export function sizeOf(service: ComposeService): Properties {
+export function resourcesOf(service: ComposeService): Properties {
   const { keys, options } = service;
   const cpus = keys.deploy?.resources?.reservations?.cpus;
   const stated = statedMemory(service);
