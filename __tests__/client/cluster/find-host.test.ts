@@ -14,7 +14,7 @@ it.each([
     "b",
     ["a", "m", "b"],
   ],
-])("findHost asks %s", async (_, agents, nodeAddresses, owner, expected) => {
+])("findMachine queries %s", async (_, agents, nodeAddresses, owner, expected) => {
   const asked: string[] = [];
   jest.mocked(onEach).mockImplementation(async (_, hosts) => {
     asked.push(...hosts);
