@@ -7,6 +7,7 @@ import { type RehearsedProject, startRehearsedProject } from "../../simulation/r
 import { cdktf } from "../../__tests__/drills/cdktf-command";
 import { unchangedParts } from "./unchanged";
 import { lastStack, type LogEntry, serviceSeconds } from "./launch-log";
+import { REPOSITORY } from "../repository";
 
 /** A way to launch Sock Shop. */
 export interface LaunchWay {
@@ -59,7 +60,6 @@ interface Act {
   readonly log: readonly LogEntry[];
 }
 
-const SOURCE = join(__dirname, "../..");
 const STACKS = ["mesos", "sock-shop"];
 
 /**
@@ -74,7 +74,7 @@ export async function launchOnce({
   stableSec,
 }: LaunchWay): Promise<LaunchRun> {
   const directory = mkdtempSync(join(tmpdir(), "cdktf-mesos-launch-"));
-  const project = await startRehearsedProject({ source: SOURCE, directory, startDelaySec });
+  const project = await startRehearsedProject({ source: REPOSITORY, directory, startDelaySec });
   try {
     if (tasks !== undefined) declareTasks(project.project, tasks);
     if (stableSec !== undefined) waitFor(project.project, stableSec);

@@ -8,8 +8,8 @@ import { launchTables, launchGoals } from "./launch-report";
 import { launchOnce, type LaunchRun, type LaunchWay } from "./launch-run";
 import { longestChain } from "./longest-chain";
 import { medianOf } from "./median";
+import { REPOSITORY } from "../repository";
 
-const REPOSITORY = join(__dirname, "../..");
 const ROUNDS = 2;
 const START_SEC = 3;
 

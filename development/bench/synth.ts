@@ -9,8 +9,8 @@ import { measure, type Program } from "./measurement";
 import { agentsApp, bareCdktf, firstRun, ourApp, stockApp, tasksApp } from "./programs";
 import { checkSameStacks, writeStockProject } from "./stock/stock-project";
 import { type Curve, synthTables, synthGoals } from "./synth-report";
+import { REPOSITORY } from "../repository";
 
-const REPOSITORY = join(__dirname, "../..");
 const STOCK = join(REPOSITORY, "dist/bench/stock");
 const [OUR_WAY, FIRST_RUN] = ["ours", "ours, first run in a clone"];
 const [STOCK_WAY, BARE] = ["stock template", 'bare `require("cdktf")`'];

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { runMain } from "../run-main";
 import { command } from "./command";
 import { withContents } from "./reference-contents";
+import { REPOSITORY } from "../repository";
 
-const REPOSITORY = join(__dirname, "../..");
 const PAGE = join(REPOSITORY, "API.md");
 
 /** Compares `API.md` with the library in `dist/package`; with `--write`, writes it. */

@@ -6,8 +6,8 @@ import { command } from "./command";
 import { buildWheel } from "./python";
 import { compileSamples, generateSourceCode } from "./source-code";
 import { compileLibrary } from "./compile-library";
+import { REPOSITORY } from "../repository";
 
-const REPOSITORY = join(__dirname, "../..");
 const DIST = join(REPOSITORY, "dist");
 
 /**

@@ -7,8 +7,8 @@ import { cacheFolder } from "../../client/system/programs";
 import { command } from "./command";
 import { checkOutRelease, DOCUMENTED_RELEASE } from "./extract-commit";
 import { compileLibrary } from "./compile-library";
+import { REPOSITORY } from "../repository";
 
-const REPOSITORY = join(__dirname, "../..");
 const DIST = join(REPOSITORY, "dist");
 const REMOVALS = join(__dirname, "api-removals.txt");
 

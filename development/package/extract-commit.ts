@@ -1,8 +1,7 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
-
-const REPOSITORY = join(__dirname, "../..");
+import { REPOSITORY } from "../repository";
 
 /** The oldest release with a cluster on AWS. The drills migrate it, and the benchmark of boots compares with it. */
 export const FIRST_RELEASE = "561a810";

@@ -9,8 +9,7 @@ import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { addCommands, COMMAND_FOLDERS, stageLibrary } from "../../cli/new-project/stage";
 import { compileLibrary } from "./compile-library";
-
-const REPOSITORY = join(__dirname, "../..");
+import { REPOSITORY } from "../repository";
 
 if (!process.env._PACOTE_NO_PREPARE_)
   throw new Error("this replaces the sources, so only npm may run it; use npm run build");

@@ -11,9 +11,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { command } from "./command";
 import { commandsBelow, programs, synthesizes } from "./documented";
-
-/** This repository, with the packages in `dist/`. */
-export const REPOSITORY = join(__dirname, "../..");
+import { REPOSITORY } from "../repository";
 
 /** Without these, npm asks a server about each package, and checks what only its own users need to know. */
 const QUICK = ["npm_config_prefer_offline=true", "npm_config_audit=false", "npm_config_fund=false"];

@@ -1,8 +1,8 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { command } from "./command";
-import { REPOSITORY } from "./project";
 import { rehearse } from "./rehearse";
+import { REPOSITORY } from "../repository";
 
 const PASSWORD = "password-of-the-trial";
 

@@ -1,8 +1,9 @@
 import { copyFileSync, existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { checkTypes, REPOSITORY, synthesize } from "./project";
+import { checkTypes, synthesize } from "./project";
 import { rehearse } from "./rehearse";
 import { planStack } from "./simulated-cloud";
+import { REPOSITORY } from "../repository";
 
 const EXAMPLES = join(REPOSITORY, "examples");
 

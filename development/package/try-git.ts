@@ -2,8 +2,9 @@ import { writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { macosPath } from "../macos/macos-path";
 import { commandsBelow } from "./documented";
-import { checkTypes, readmeProgram, readPage, REPOSITORY, runCommands, synthesize } from "./project";
+import { checkTypes, readmeProgram, readPage, runCommands, synthesize } from "./project";
 import { checkInstalled } from "./shipped-files";
+import { REPOSITORY } from "../repository";
 
 /** Tries the installation from git with only the programs that a user has on macOS. */
 export function tryGit(project: string): void {

@@ -1,8 +1,8 @@
 import { dirname, join } from "node:path";
 import { macosPath } from "../macos/macos-path";
 import { command } from "./command";
-import { REPOSITORY } from "./project";
 import { rehearse } from "./rehearse";
+import { REPOSITORY } from "../repository";
 
 /**
  * Creates a project from the clone, as the README does, with only the programs of macOS. Then it rehearses the project unchanged.

@@ -3,9 +3,10 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { programs } from "./documented";
-import { checkTypes, readmeProgram, readPage, REPOSITORY, synthesize } from "./project";
+import { checkTypes, readmeProgram, readPage, synthesize } from "./project";
 import { checkInstalled } from "./shipped-files";
 import { networkProgram, tryProvider } from "./simulated-cloud";
+import { REPOSITORY } from "../repository";
 
 /**
  * Compares the installed package with this repository, runs every program of the README, and deploys a network with the tools. The

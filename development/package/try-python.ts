@@ -4,8 +4,9 @@ import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
 import { command } from "./command";
 import { commandsBelow } from "./documented";
 import { DOCUMENTED_RELEASE } from "./extract-commit";
-import { installPackages, readPage, REPOSITORY, runCommands } from "./project";
+import { installPackages, readPage, runCommands } from "./project";
 import { rehearse } from "./rehearse";
+import { REPOSITORY } from "../repository";
 
 /** Settings for a service in the example. */
 const PAYMENT = '"payment": {"memory_mib": 128}';

@@ -2,9 +2,10 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { command } from "./command";
 import { commandsBelow } from "./documented";
-import { readmeProgram, readPage, REPOSITORY, runCommands } from "./project";
+import { readmeProgram, readPage, runCommands } from "./project";
 import { checkInstalled } from "./shipped-files";
 import { planStack, QUIET } from "./simulated-cloud";
+import { REPOSITORY } from "../repository";
 
 /** Answers to the questions of `cdktf init`. */
 const ANSWERS = "--project-name=payments --project-description=trial --enable-crash-reporting=false";

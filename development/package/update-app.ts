@@ -3,8 +3,7 @@ import { join } from "node:path";
 import { readJson } from "../../cli/new-project/json-file";
 import { COMMAND_FOLDERS } from "../../cli/new-project/stage";
 import { APP } from "./extract-commit";
-
-const REPOSITORY = join(__dirname, "../..");
+import { REPOSITORY } from "../repository";
 
 /** Replaces the app in a folder by the one of this work tree. States and the context in cdktf.json are the user's, and stay. */
 export function updateApp(directory: string): void {

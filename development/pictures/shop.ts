@@ -6,8 +6,7 @@ import { makeRehearsalDirectory } from "../../simulation/rehearsal/run-directory
 import { openFront } from "../../simulation/rehearsal/front";
 import { urlEnvironment } from "../../client/terminal/cluster-url";
 import { record, saveAnimation, saveStill } from "./terminal";
-
-const REPOSITORY = join(__dirname, "../..");
+import { REPOSITORY } from "../repository";
 
 /** The progress once three services run, while the others are in different phases. */
 const SOME_RUN = /(?: s {2}running\r.*){3}/s;

@@ -2,9 +2,9 @@
 import { existsSync, readdirSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
+import { REPOSITORY } from "../repository";
 
 const require = createRequire(__filename);
-const REPOSITORY = join(__dirname, "../..");
 
 /** Every setting that creates something in AWS. */
 const EVERYTHING = {

@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
-import { readPage, REPOSITORY } from "../../../development/package/project";
+import { readPage } from "../../../development/package/project";
+import { REPOSITORY } from "../../../development/repository";
 import { writeProject } from "../../compose/projects";
 import { writeReadmeBlog } from "./support";
 

@@ -8,8 +8,8 @@ import { bootOnce } from "./boot-run";
 import { floorOnce } from "./floor";
 import { measureInLab } from "./measure-in-lab";
 import { waterfall } from "./waterfall";
+import { REPOSITORY } from "../../repository";
 
-const REPOSITORY = join(__dirname, "../../..");
 const PICTURE = "boot.svg";
 
 /** Measures the time from nothing to an open shop, on machines that boot, beside plain machines that only install packages. */

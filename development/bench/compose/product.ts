@@ -3,8 +3,7 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 import { writeHostsProject } from "../../../__tests__/simulation/kept-project";
 import { stageProject } from "../../../simulation/project/staged-project";
-
-const REPOSITORY = join(__dirname, "../../..");
+import { REPOSITORY } from "../../repository";
 
 /** Copies the work tree. The copy has packages of its own, because compiled code is cached beside them, and root saves none in another user's clone. */
 export function copyProduct(folder: string): string {

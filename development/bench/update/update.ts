@@ -9,14 +9,14 @@ import type { Findings } from "../goal";
 import { medianOf } from "../median";
 import { type DeployTimes, type UpdateResults, updateTables, updateGoals } from "./update-report";
 import { deploy, DEPLOYS, deployUnchanged, deployUpdate } from "./update-run";
+import { REPOSITORY } from "../../repository";
 
-const SOURCE = join(__dirname, "../../..");
 const ROUNDS = 5;
 
 /** Measures how long a deploy without changes and the update of one service take, with our command and with cdktf's. */
 export async function measureUpdate(): Promise<Findings> {
   const directory = mkdtempSync(join(tmpdir(), "cdktf-mesos-update-"));
-  const project = await startRehearsedProject({ source: SOURCE, directory, connected: true });
+  const project = await startRehearsedProject({ source: REPOSITORY, directory, connected: true });
   try {
     const results = await deployAlternately(project);
     return { ...updateTables(results), goals: updateGoals(results) };
