@@ -16,7 +16,7 @@ import { readOutputs } from "./outputs/read-outputs";
 import type { Bastion } from "../../lib/contracts/output-format";
 import { frontsOf } from "./urls";
 import { declaredVolumes, type DeployedVolume, uploadsIn, volumesIn } from "./volumes/deployed-volumes";
-import { hostAmong, machinesIn } from "./machine-names";
+import { type ClusterMachines, hostAmong, machinesIn } from "./machine-names";
 
 /** An ssh-agent that holds a key. */
 export interface KeyAgent {
@@ -26,7 +26,7 @@ export interface KeyAgent {
 }
 
 /** A deployed cluster: addresses of its machines, and how to log in to them. */
-export interface DeployedCluster {
+export interface DeployedCluster extends ClusterMachines {
   /** Absent if the program describes the cluster in outputs of its own. */
   readonly name?: string;
   /** Folder of the project that creates it, if that is another one. */
@@ -36,12 +36,6 @@ export interface DeployedCluster {
   /** Absent if it has the present format. Once the migration is `unfinished`, the machines and the launcher have that. */
   readonly migration?: "due" | "unfinished";
   readonly user: string;
-  /** Hosts of the masters. A host is an address, or the name of a machine that shares its address with another. */
-  readonly masters: readonly string[];
-  /** A machine with both roles is in both lists. */
-  readonly agents: readonly string[];
-  /** Addresses by which Mesos knows the masters, and then the agents, if the stack names them. */
-  readonly nodeAddresses?: readonly string[];
   /** URLs at which it answers: those of the load balancers, or else of the agents. */
   readonly fronts: readonly string[];
   /** Whether the stack outputs these URLs. If so, something answers there even without routes. */
@@ -52,10 +46,6 @@ export interface DeployedCluster {
   /** The ssh-agents that hold the keys, by key file; without one, ssh reads the file. */
   readonly keyAgents?: ReadonlyMap<string, KeyAgent | undefined>;
   readonly sshPort: string;
-  /** Machines with a name, port, user or key of their own, by host; absent if there are none. */
-  readonly ownLogins?: ReadonlyMap<string, MachineOutput>;
-  /** Names that follow neither from these lists nor from `ownLogins`, by host. Read them with `machineName`. */
-  readonly names?: ReadonlyMap<string, string>;
   /** Instance ids by host: a replaced machine may keep its address, but has another host key. */
   readonly instanceIds: ReadonlyMap<string, string>;
   /** Tags `Name` of the machines that differed from their declaration at the last deploy. */

@@ -3,10 +3,15 @@ import type { ClusterOutput, MachineOutput } from "../../lib/contracts/output-fo
 
 /** The part of a `DeployedCluster` from which the names of its machines follow. */
 export interface ClusterMachines {
+  /** Hosts of the masters. A host is an address, or the name of a machine that shares its address with another. */
   readonly masters: readonly string[];
+  /** A machine with both roles is in both lists. */
   readonly agents: readonly string[];
+  /** Addresses by which Mesos knows the masters, and then the agents, if the stack names them. */
   readonly nodeAddresses?: readonly string[];
+  /** Machines with a name, port, user or key of their own, by host; absent if there are none. */
   readonly ownLogins?: ReadonlyMap<string, MachineOutput>;
+  /** Names that follow neither from these lists nor from `ownLogins`, by host. Read them with `machineName`. */
   readonly names?: ReadonlyMap<string, string>;
 }
 
@@ -87,11 +92,7 @@ function plainAgents({ masters, agents }: ClusterMachines): string[] {
 }
 
 /** The machines in the output of a cluster. */
-export function machinesIn({
-  masters,
-  agents,
-  node_addresses: nodeAddresses,
-}: ClusterOutput): ClusterMachines {
+export function machinesIn({ masters, agents, node_addresses }: ClusterOutput): ClusterMachines {
   const machines = [...masters, ...agents];
   const hostOf = (machine: MachineOutput) => hostAmong(machines, machine);
   const own = machines.filter((one) => (one.name ?? one.port ?? one.user ?? one.key_file) !== undefined);
@@ -99,7 +100,7 @@ export function machinesIn({
   return {
     masters: masters.map(hostOf),
     agents: agents.map(hostOf),
-    nodeAddresses,
+    nodeAddresses: node_addresses,
     ...(own.length > 0 && { ownLogins: new Map(own.map((one) => [hostOf(one), one])) }),
     ...(grouped.length > 0 && { names: new Map(grouped) }),
   };

@@ -10,24 +10,17 @@ import {
 } from "../../simulation/aws/provider/value";
 import { proposedState } from "./proposed-state";
 import { typedConfig } from "./typed-config";
+import type { Problem } from "../../simulation/aws/provider/problem";
 
 /** Kind of type that a provider has. */
 export type Kind = "resource" | "data";
-
-/** An error of a provider. */
-export interface Refusal {
-  readonly summary: string;
-  readonly detail: string;
-  /** Top-level argument that it concerns. */
-  readonly attribute?: string;
-}
 
 /** A provider's plan for one object. */
 export interface ObjectPlan {
   readonly planned: Fields;
   /** Top-level arguments whose change replaces the object. */
   readonly replacedBy: readonly string[];
-  readonly refusals: readonly Refusal[];
+  readonly refusals: readonly Problem[];
 }
 
 /** The real or the simulated AWS provider. It is only queried, and creates nothing. */
@@ -35,7 +28,7 @@ export interface QueriedAws {
   /** Schema of a type; undefined if the provider has no such type. */
   block(kind: Kind, type: string): Block | undefined;
   /** Errors of a complete configuration. */
-  validate(kind: Kind, type: string, config: Fields): Promise<readonly Refusal[]>;
+  validate(kind: Kind, type: string, config: Fields): Promise<readonly Problem[]>;
   /**
    * Plans a creation or a change.
    *

@@ -1,8 +1,9 @@
-import type { Block, NestedBlock, ValueType } from "../../simulation/aws/provider/schema";
+import type { Attribute, Block, NestedBlock, ValueType } from "../../simulation/aws/provider/schema";
 import { conform, type Fields, isFields } from "../../simulation/aws/provider/value";
 import { decodeValue, type DynamicValue, encodeValue } from "../../simulation/aws/provider/wire-value";
-import { type QueriedAws, blockOf, type Kind, type ObjectPlan, type Refusal } from "./queried-aws";
+import { type QueriedAws, blockOf, type Kind, type ObjectPlan } from "./queried-aws";
 import { type ProviderClient, startProvider } from "./provider-client";
+import type { Problem } from "../../simulation/aws/provider/problem";
 
 /** Made-up credentials, and nothing that would ask AWS or a metadata address before the first plan. */
 const SETTINGS = {
@@ -55,7 +56,7 @@ export class RealAws implements QueriedAws {
     return block;
   }
 
-  async validate(kind: Kind, type: string, config: Fields): Promise<Refusal[]> {
+  async validate(kind: Kind, type: string, config: Fields): Promise<Problem[]> {
     const call = kind === "resource" ? "ValidateResourceTypeConfig" : "ValidateDataSourceConfig";
     const request = {
       type_name: type,
@@ -90,14 +91,10 @@ export class RealAws implements QueriedAws {
 }
 
 interface WireBlock {
-  readonly attributes: readonly {
-    readonly name: string;
+  readonly attributes: readonly (Omit<Attribute, "type" | "writeOnly"> & {
     readonly type: Uint8Array;
-    readonly required: boolean;
-    readonly optional: boolean;
-    readonly computed: boolean;
     readonly write_only: boolean;
-  }[];
+  })[];
   readonly block_types: readonly {
     readonly type_name: string;
     readonly nesting: NestedBlock["nesting"];
@@ -152,7 +149,7 @@ function fromWire(block: WireBlock): Block {
   };
 }
 
-function refusalsOf(diagnostics: Diagnosed["diagnostics"]): Refusal[] {
+function refusalsOf(diagnostics: Diagnosed["diagnostics"]): Problem[] {
   return diagnostics
     .filter(({ severity }) => severity === "ERROR")
     .map(({ summary, detail, attribute }) => ({

@@ -7,7 +7,8 @@ import type { Block } from "../../simulation/aws/provider/schema";
 import { Schemas } from "../../simulation/aws/provider/schemas";
 import { validateConfig } from "../../simulation/aws/provider/validate";
 import type { Fields } from "../../simulation/aws/provider/value";
-import type { QueriedAws, Kind, ObjectPlan, Refusal } from "./queried-aws";
+import type { QueriedAws, Kind, ObjectPlan } from "./queried-aws";
+import type { Problem } from "../../simulation/aws/provider/problem";
 
 const SETTINGS = { region: "eu-west-1", defaultTags: null };
 
@@ -21,7 +22,7 @@ export class SimulatedAws implements QueriedAws {
     return kind === "resource" ? this.schemas.resource(type) : this.schemas.data(type);
   }
 
-  validate(kind: Kind, type: string, config: Fields): Promise<readonly Refusal[]> {
+  validate(kind: Kind, type: string, config: Fields): Promise<readonly Problem[]> {
     const block = kind === "resource" ? this.schemas.resource(type) : this.schemas.data(type);
     const rules = kind === "resource" ? awsProvider.rules(type) : awsProvider.dataRules(type);
     return Promise.resolve(validateConfig(block, rules, config));

@@ -16,6 +16,7 @@ import { runJob } from "./run-job";
 import { runService } from "./run-service";
 import { findTarget, type Target } from "./target";
 import { recordChange } from "../../../client/cluster/releases/record";
+import type { OneOffRequest } from "../../../machines/protocol/one-off-format";
 
 const HELP = `
 Put the options before the command.
@@ -64,14 +65,12 @@ Exit codes:
   137  the command was killed, or ran out of memory
   255  the connection failed`;
 
-interface RunOptions extends ContainerOptions {
-  readonly entrypoint?: readonly string[];
-  readonly writeVolumes?: boolean;
+interface RunOptions
+  extends
+    ContainerOptions,
+    Pick<OneOffRequest, "entrypoint" | "writeVolumes" | "cpus" | "memory" | "timeLimit"> {
   /** Undefined without `--deps` and `--no-deps`. */
   readonly deps?: boolean;
-  readonly cpus?: number;
-  readonly memory?: number;
-  readonly timeLimit?: number;
 }
 
 /** The options that change nothing for a job. */

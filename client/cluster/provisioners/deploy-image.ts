@@ -87,6 +87,8 @@ async function buildInto(folder: string, image: string, { files }: ImageBuild): 
   return folder;
 }
 
+type ImageUpload = { master: Machine } & Record<"root" | "task" | "image" | "folder", string>;
+
 /**
  * An upload that breaks keeps its whole layers, so the next one goes on from there.
  *
@@ -94,13 +96,7 @@ async function buildInto(folder: string, image: string, { files }: ImageBuild): 
  */
 async function upload(
   launchers: Launchers,
-  {
-    master,
-    root,
-    task,
-    image,
-    folder,
-  }: { master: Machine } & Record<"root" | "task" | "image" | "folder", string>,
+  { master, root, task, image, folder }: ImageUpload,
 ): Promise<void> {
   const read = (file: string) => fs.readFileSync(path.join(folder, file), "utf8");
   const [{ Config, Layers }] = JSON.parse(read("manifest.json")) as [{ Config: string; Layers: string[] }];
