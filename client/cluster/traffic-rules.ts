@@ -45,16 +45,8 @@ export function blockScope({ scope }: DeployedCluster): string | undefined {
 }
 
 /** A rule in force, in a sentence. */
-export function ruleText({
-  kind,
-  target,
-  environment,
-  allowed = [],
-  successors,
-  until,
-  time,
-  person,
-}: TrafficRule): string {
+export function ruleText(rule: TrafficRule): string {
+  const { kind, target, environment, allowed = [], successors, until, time, person } = rule;
   const parts = [
     target,
     successors && ` (now ${successors.join(", ")})`,

@@ -67,12 +67,8 @@ const STACKS = ["mesos", "sock-shop"];
  *
  * @throws Error with the end of the output, if one of these fails
  */
-export async function launchOnce({
-  parallelism,
-  startDelaySec,
-  tasks,
-  stableSec,
-}: LaunchWay): Promise<LaunchRun> {
+export async function launchOnce(way: LaunchWay): Promise<LaunchRun> {
+  const { parallelism, startDelaySec, tasks, stableSec } = way;
   const directory = mkdtempSync(join(tmpdir(), "cdktf-mesos-launch-"));
   const project = await startRehearsedProject({ source: REPOSITORY, directory, startDelaySec });
   try {

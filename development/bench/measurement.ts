@@ -30,13 +30,8 @@ export interface Program {
  *
  * @throws Error with the output of the program, if it fails
  */
-export async function measure({
-  name,
-  command,
-  directory,
-  env: own,
-  prepare,
-}: Program): Promise<Measurement> {
+export async function measure(program: Program): Promise<Measurement> {
+  const { name, command, directory, env: own, prepare } = program;
   const peakFile = join(directory, ".peak");
   rmSync(peakFile, { force: true });
   prepare?.();

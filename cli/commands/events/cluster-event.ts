@@ -42,14 +42,8 @@ export function eventLine(event: ClusterEvent, cluster: ClusterMachines): string
   return `${localTime(time)} ${subject} ${PHRASES[kind] ?? kind}${place}${why === undefined ? "" : `: ${withMachineNames(cluster, why)}`}`;
 }
 
-function releaseLine({
-  time,
-  kind,
-  task = "the cluster",
-  person = "the masters",
-  commit,
-  reason,
-}: ClusterEvent): string {
+function releaseLine(event: ClusterEvent): string {
+  const { time, kind, task = "the cluster", person = "the masters", commit, reason } = event;
   const version =
     commit === undefined || kind === "changed"
       ? ""

@@ -7,12 +7,8 @@ import { lookUp, SKIP_ADVICE } from "../artifacts/existence";
 const PROGRAMS = { mesos: "Mesos", weaveImages: "Weave", node: "Node" } as const;
 
 /** @throws Error if every source of a program says that it does not exist */
-export function checkDownloads({
-  path,
-  isNew,
-  routes,
-  codenames,
-}: ProvisionerInputs["check-downloads"]): void {
+export function checkDownloads(input: ProvisionerInputs["check-downloads"]): void {
+  const { path, isNew, routes, codenames } = input;
   if (!isNew) return;
   const names = Object.keys(PROGRAMS) as (keyof typeof PROGRAMS)[];
   const sources = names.flatMap((name) => (routes[name] ?? []).map((route) => ({ name, route, codenames })));

@@ -12,10 +12,8 @@ import { isAgentKey, loadKey, refuseForeignKeys, requireInAgent, requireOpenSsh 
 /** The same deploy may write the key. */
 const WAIT_SEC = 30;
 
-export async function checkPrivateKey({
-  file,
-  others = [],
-}: ProvisionerInputs["check-private-key"]): Promise<void> {
+export async function checkPrivateKey(input: ProvisionerInputs["check-private-key"]): Promise<void> {
+  const { file, others = [] } = input;
   requireOpenSsh();
   checkUser();
   for (const one of [file, ...others]) {

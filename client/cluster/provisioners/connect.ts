@@ -30,10 +30,8 @@ export async function connectOne(...args: Parameters<typeof connect>): Promise<M
 }
 
 /** Prepares Terraform's own connections, which come next: one or two to each machine, and more only where nothing else connects. */
-export async function checkHostKeys({
-  access,
-  otherKeys = [],
-}: ProvisionerInputs["check-host-keys"]): Promise<void> {
+export async function checkHostKeys(input: ProvisionerInputs["check-host-keys"]): Promise<void> {
+  const { access, otherKeys = [] } = input;
   const all = machinesOf(access, { shares: false });
   await checkKeys(all);
   const bastionKey = all.bastion?.route.machine.keyFile;

@@ -22,12 +22,8 @@ import { whileRebooting } from "./reboots";
 import { withRunLock, ownSlot, scratchFolder } from "./terraform-run";
 import { routine } from "./report";
 
-export function deployImage({
-  task,
-  build,
-  ecr,
-  ...masters
-}: ProvisionerInputs["deploy-image"]): Promise<void> {
+export function deployImage(input: ProvisionerInputs["deploy-image"]): Promise<void> {
+  const { task, build, ecr, ...masters } = input;
   return withLaunchers(masters, (connection) =>
     ecr
       ? pushToEcr(connection.launchers, build, ecr)

@@ -10,11 +10,8 @@ import { machinesOf } from "./machines";
 import { noteRefusal } from "./mark-copy";
 
 /** Refuses masters that are in use, if the state is new; otherwise it warns of a changed name. A refused claim leaves no mark. */
-export async function claimMasters({
-  access,
-  cluster,
-  isNew,
-}: ProvisionerInputs["claim-masters"]): Promise<void> {
+export async function claimMasters(input: ProvisionerInputs["claim-masters"]): Promise<void> {
+  const { access, cluster, isNew } = input;
   // The command cdktf-mesos has warned already.
   if (access.machines.length === 0 || (!isNew && isGuarded())) return;
   const all = machinesOf(access, { shares: true });

@@ -12,11 +12,8 @@ import { runKind } from "./terraform-run";
 const WAIT_MS = 2_000;
 
 /** A destroy passes, and so does whatever cannot be recognized: this must never keep a cluster from being removed. */
-export async function leaveMajority({
-  cluster,
-  master,
-  masterCount,
-}: ProvisionerInputs["leave-majority"]): Promise<void> {
+export async function leaveMajority(input: ProvisionerInputs["leave-majority"]): Promise<void> {
+  const { cluster, master, masterCount } = input;
   const folder = folderOf(cluster);
   if (runKind() === "destroy") return fs.rmSync(folder, { recursive: true, force: true });
   const stay = () => returnToMajority({ cluster, master });

@@ -26,18 +26,13 @@ export async function removeRouter(input: ProvisionerInputs["remove-router"]): P
 }
 
 /** Gives a new master the certificates of an earlier cluster. */
-export async function restoreCertificates({
-  access,
-  cluster,
-  root,
-}: ProvisionerInputs["restore-certificates"]): Promise<void> {
-  const input = textOrEmpty(fileOf(cluster));
-  if (input === "") return;
+export async function restoreCertificates(input: ProvisionerInputs["restore-certificates"]): Promise<void> {
+  const { access, cluster, root } = input;
+  const saved = textOrEmpty(fileOf(cluster));
+  if (saved === "") return;
   const machine = await connectOne(access);
-  const outcome = await machine.run(`sudo ${NODE_JS} ${root}/lib/certificates.js restore`, {
-    input,
-    onLine: progress,
-  });
+  const command = `sudo ${NODE_JS} ${root}/lib/certificates.js restore`;
+  const outcome = await machine.run(command, { input: saved, onLine: progress });
   if (!wasReplaced(machine, outcome)) outputOf(outcome, "the restore of the certificates");
 }
 
