@@ -28,9 +28,8 @@ export const command: Command = new Command("plan-guard")
 function guard(file: string | undefined, { accept }: { readonly accept?: boolean }): void {
   try {
     const tooMuch = masterLosses(readPlan(readText(file ?? 0))).filter(isTooMuch);
-    process.stderr.write(
-      tooMuch.map((loss) => `plan-guard: ${masterLossRefusal(loss).join("\n")}\n`).join("\n"),
-    );
+    const refusals = tooMuch.map((loss) => `plan-guard: ${masterLossRefusal(loss).join("\n")}\n`);
+    process.stderr.write(refusals.join("\n"));
     process.exitCode = tooMuch.length === 0 || accept === true ? 0 : 1;
   } catch (error) {
     progress(`plan-guard: ${file ?? "standard input"}: ${(error as Error).message}`);

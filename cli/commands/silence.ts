@@ -35,10 +35,8 @@ export const command: Command = new Command("silence")
         `${chosen} shares production's monitoring, so name one of its own services, jobs or volumes`,
       );
     if (!options.end) print(silence(request, { what, seconds: options.for, by: userName() }));
-    else
-      print(
-        endSilences(request, what) === 0 ? `${what} was not silenced` : `the silence of ${what} has ended`,
-      );
+    else if (endSilences(request, what) === 0) print(`${what} was not silenced`);
+    else print(`the silence of ${what} has ended`);
   });
 
 /** The full name, if this is the short name of a service, job or volume. */

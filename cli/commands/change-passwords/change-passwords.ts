@@ -112,11 +112,8 @@ async function prepare(deployer: PhasedDeployer, options: ChangeOptions): Promis
   announcement(change).forEach(print);
   await confirm("Stop the services, and go on?", options, deployer.signal);
   const records = skipped.map((host) => machineLogin(cluster, host).record);
-  const planned = await plan(
-    deployer,
-    { ...resources, joins: joinsWithout(resources, state, records) },
-    change,
-  );
+  const joins = joinsWithout(resources, state, records);
+  const planned = await plan(deployer, { ...resources, joins }, change);
   return { cluster, change, groups, planned };
 }
 

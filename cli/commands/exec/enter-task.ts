@@ -43,12 +43,9 @@ export async function enterTask(cluster: DeployedCluster, host: string, entry: E
   ];
   const line = enterTaskLine(args, settings);
   const login = sshArgs(cluster, host);
-  const sshArguments = hasTerminal
-    ? ["-t", ...login, loginShellLine(line)]
-    : ["-T", ...login, outputLine(line)];
-  const ssh = spawn("ssh", sshArguments, {
-    stdio: [entry.isDetached ? "ignore" : "inherit", "pipe", "pipe"],
-  });
+  const [mode, command] = hasTerminal ? ["-t", loginShellLine(line)] : ["-T", outputLine(line)];
+  const stdin = entry.isDetached ? "ignore" : "inherit";
+  const ssh = spawn("ssh", [mode, ...login, command], { stdio: [stdin, "pipe", "pipe"] });
   endingErrors(ssh);
   let interrupt: number | undefined;
   onEndSignals((exitCode) => {

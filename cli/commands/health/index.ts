@@ -80,9 +80,8 @@ export function healthAddresses(checks: ResultOf<"health-checks">): HealthAddres
  * not OK.
  */
 export function healthOf(addresses: readonly HealthAddress[], responses: string): ServiceHealth[] {
-  const byUrl = new Map(
-    responses.split("\n").map((line) => [line.split("\t")[0], line.split("\t").slice(1)]),
-  );
+  const rows = responses.split("\n").map((line) => line.split("\t"));
+  const byUrl = new Map(rows.map(([url, ...fields]) => [url, fields]));
   return addresses.map(({ service, url }) => {
     const [status = "000", why = "", body = ""] = byUrl.get(url) ?? [];
     if (status === "000") return { service, trouble: `no answer: ${why || "unknown cause"}` };

@@ -31,11 +31,8 @@ export async function restoreDisk(
     withLateStop(cluster, services, [locked], async (stop) => {
       const runner = stack.withEnvironment(allowingLoss([volume], snapshot));
       const before = () => (disk.kept ? shortenFinalSnapshot(volume, disk).then(stop) : stop());
-      await applyPreservingMachines(
-        runner,
-        { replaced: [disk.address] },
-        { before, preservesServices: !skipSynth },
-      );
+      const options = { before, preservesServices: !skipSynth };
+      await applyPreservingMachines(runner, { replaced: [disk.address] }, options);
     }),
   );
   await snapshotRestoredDisk(project, name);

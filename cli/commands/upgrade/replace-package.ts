@@ -69,11 +69,8 @@ function pack({ kind, place }: Source, folder: string, signal: AbortSignal): Pro
 async function dropTools(work: Work): Promise<void> {
   const { home, declared, signal } = work;
   const { version } = manifestIn(packageFolder(work, "cdktf-cli"));
-  await runProgram(
-    home,
-    ["npm", "pkg", "delete", ...SECTIONS.map((section) => `${section}.${TOOLS}`)],
-    signal,
-  );
+  const keys = SECTIONS.map((section) => `${section}.${TOOLS}`);
+  await runProgram(home, ["npm", "pkg", "delete", ...keys], signal);
   if (version !== undefined && !("cdktf-cli" in declared))
     await runProgram(home, ["npm", "pkg", "set", `optionalDependencies.cdktf-cli=^${version}`], signal);
 }

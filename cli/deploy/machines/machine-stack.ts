@@ -112,12 +112,8 @@ export class MachineStack {
 
   /** Deploys the tasks that `replace` has left out, if any. For `handedOver`, see `ApplyOptions`. */
   public async deployTasks(handedOver: readonly string[]): Promise<void> {
-    if (this.lacksTasks)
-      await applyPreservingMachines(
-        this.runner,
-        { targets: this.targets },
-        { ...ALREADY_CHECKED, handedOver },
-      );
+    const options = { ...ALREADY_CHECKED, handedOver };
+    if (this.lacksTasks) await applyPreservingMachines(this.runner, { targets: this.targets }, options);
     this.lacksTasks = false;
   }
 
@@ -182,11 +178,8 @@ export async function applyPreservingMachines(
     if (edits !== undefined && planned.plan !== undefined) {
       const responses = await fetchDeclarations(planned);
       refuseEdits(planned, responses, edits);
-      effectLines(
-        planned.name,
-        summarize(planned, responses, await previewUploads(planned)),
-        handedOver,
-      ).forEach(print);
+      const summary = summarize(planned, responses, await previewUploads(planned));
+      effectLines(planned.name, summary, handedOver).forEach(print);
     }
     await before?.();
     await applyShown(runner, planned);

@@ -75,10 +75,8 @@ export function tasksOf(changes: readonly Change[], responses: DeclarationsByClu
     }),
   );
   const leaving = ({ name, teardown }: (typeof teardowns)[number]): Leaving => {
-    const [known, elsewhere] = [
-      responses.get(teardown.cluster)?.get(name),
-      declaredElsewhere(name, teardown),
-    ];
+    const known = responses.get(teardown.cluster)?.get(name);
+    const elsewhere = declaredElsewhere(name, teardown);
     const old = recorded.get(name);
     const wasJob = old ? old.spec.job !== undefined : jobs.some((job) => job.name === name);
     const isJob = known ? known.isJob === true : wasJob;

@@ -122,12 +122,8 @@ function otherLines(others: readonly OtherResource[], outputsChange: boolean): s
     internal === others.length
       ? "only internal resources"
       : plural(internal, "is an internal resource", "are internal resources");
-  const total = [
-    counts.join(", ") + (internal > 0 ? ` (${remark})` : ""),
-    outputsChange ? "outputs change" : "",
-  ]
-    .filter(Boolean)
-    .join("; ");
+  const resources = counts.join(", ") + (internal > 0 ? ` (${remark})` : "");
+  const total = [resources, outputsChange ? "outputs change" : ""].filter(Boolean).join("; ");
   if (total === "") return [];
   const kinds = ["destroy", "replace", "forget"].flatMap((action) => {
     const same = named.filter((one) => one.action === action);

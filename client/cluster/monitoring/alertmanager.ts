@@ -18,12 +18,8 @@ export interface SentAlert {
 
 /** A client for Alertmanager. Each call returns at least one response, or throws an Error with the fix. */
 export function alertmanagerOf(cluster: DeployedCluster): ServiceClient {
-  const client = serviceThrough(
-    cluster,
-    firstReachable(cluster, cluster.agents),
-    ALERTS_TASK,
-    ALERTMANAGER_PORT,
-  );
+  const agent = firstReachable(cluster, cluster.agents);
+  const client = serviceThrough(cluster, agent, ALERTS_TASK, ALERTMANAGER_PORT);
   return (request) => {
     const responses = client(request);
     if (responses.length > 0) return responses;

@@ -47,11 +47,8 @@ export async function comparePasswords(input: ProvisionerInputs["compare-passwor
   await loadKeys();
   let differs = false;
   for (const master of machines) {
-    const { response } = await runKeepState(master, scratch, {
-      cluster,
-      args: ["compare"],
-      data: passwords.hash,
-    });
+    const request = { cluster, args: ["compare"], data: passwords.hash };
+    const { response } = await runKeepState(master, scratch, request);
     if (response?.kind === "same") return noteHash(passwords);
     differs ||= response?.kind === "passwords";
   }
@@ -68,11 +65,8 @@ export async function storeSecretOnMasters(input: ProvisionerInputs["keep-secret
   await loadKeys();
   const responses: (KeepStateResponse["kind"] | undefined)[] = [];
   for (const master of machines) {
-    const { response, failure } = await runKeepState(master, scratch, {
-      cluster,
-      args: ["keep_secret"],
-      data,
-    });
+    const request = { cluster, args: ["keep_secret"], data };
+    const { response, failure } = await runKeepState(master, scratch, request);
     if (failure) progress(failure.message);
     responses.push(response?.kind);
   }

@@ -103,14 +103,11 @@ export function provisionerSshArgs({ machine, bastion }: Route, settings: Provis
     ...PROVISIONER_OPTIONS,
     `IdentityFile=${agent?.identity === undefined ? "none" : `"${agent.identity}"`}`,
     ...(knownHosts.isStrict ? [] : [`HostKeyAlgorithms=${TERRAFORM_KINDS}`]),
-    ...(bastion
-      ? [
-          proxyOption(
-            provisionerSshArgs({ machine: bastion }, { agents, log, knownHosts: knownHostsOf(bastion) }),
-          ),
-        ]
-      : []),
   ];
+  if (bastion) {
+    const login = { agents, log, knownHosts: knownHostsOf(bastion) };
+    options.push(proxyOption(provisionerSshArgs({ machine: bastion }, login)));
+  }
   return ["-F", "none", "-E", log, ...loginArgs(machine, agent, knownHosts, options)];
 }
 

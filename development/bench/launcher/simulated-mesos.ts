@@ -93,14 +93,10 @@ export class SimulatedMesos extends RunningCluster implements BenchMesos {
   protected async respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const apiRequest = await readRequest(request).catch(() => undefined);
     if (apiRequest === undefined) return;
-    const respond = respondAsMaster(apiRequest, {
-      state: this.state,
-      address: MASTER,
-      now: Date.now() / 1000,
-    });
-    if (respond.event) this.happen(respond.event);
-    if (respond.subscription === undefined) sendResponse(response, respond);
-    else serveSubscription(this, respond.subscription, response);
+    const reply = respondAsMaster(apiRequest, { state: this.state, address: MASTER, now: Date.now() / 1000 });
+    if (reply.event) this.happen(reply.event);
+    if (reply.subscription === undefined) sendResponse(response, reply);
+    else serveSubscription(this, reply.subscription, response);
   }
 
   private execute(args: readonly string[], socket: Socket): void {

@@ -126,12 +126,10 @@ export class Launchers {
     pause: () => Promise<void> | undefined,
     [request, params, listeners]: Call<Name>,
   ): Promise<LauncherResponse<ResultOf<Name>>> {
+    const withLog = { onLog: this.log, ...listeners };
     for (let [tries, last] = [0, ""]; ; tries++) {
       const host = hosts[tries % hosts.length] ?? "";
-      const response = await this.masters.responseOf(host, request, params, {
-        onLog: this.log,
-        ...listeners,
-      });
+      const response = await this.masters.responseOf(host, request, params, withLog);
       const waiting = response.error?.isMissed ? pause() : undefined;
       if (response.error === undefined || waiting === undefined) return response;
       const { message } = response.error;

@@ -23,16 +23,10 @@ export async function installService(
   launchers: Launchers,
   { uploads, application, ...service }: ServiceStart,
 ): Promise<void> {
-  const { name, limitSec, staysStopped } = service;
+  const { name, limitSec, staysStopped, by } = service;
   // The last deploy may have undone them.
   await uploads?.ensure();
-  const update = new ProvisionerUpdate(
-    launchers,
-    name,
-    staysStopped ? undefined : application,
-    uploads,
-    service.by,
-  );
+  const update = new ProvisionerUpdate(launchers, name, staysStopped ? undefined : application, uploads, by);
   const responses = await update.begin({ isService: true });
   // A restore replaces them too.
   if (launchers.hasWaited) await uploads?.ensure();
@@ -123,12 +117,7 @@ export async function endUpdate(
   by?: Signature,
 ): Promise<void> {
   const awaited = only ?? Object.keys(application.versions);
-  await new ProvisionerUpdate(
-    launchers,
-    undefined,
-    { ...application, awaited, started: [] },
-    undefined,
-    by,
-  ).begin();
+  const input = { ...application, awaited, started: [] };
+  await new ProvisionerUpdate(launchers, undefined, input, undefined, by).begin();
   await launchers.all("end-update", { application: application.name, only });
 }
