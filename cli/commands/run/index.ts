@@ -65,10 +65,9 @@ Exit codes:
   137  the command was killed, or ran out of memory
   255  the connection failed`;
 
-interface RunOptions
-  extends
-    ContainerOptions,
-    Pick<OneOffRequest, "entrypoint" | "writeVolumes" | "cpus" | "memory" | "timeLimit"> {
+type Overrides = Pick<OneOffRequest, "entrypoint" | "writeVolumes" | "cpus" | "memory" | "timeLimit">;
+
+interface RunOptions extends ContainerOptions, Overrides {
   /** Undefined without `--deps` and `--no-deps`. */
   readonly deps?: boolean;
 }
