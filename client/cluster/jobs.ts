@@ -30,11 +30,8 @@ export async function queryJobs(cluster: DeployedCluster): Promise<KnownJobs> {
     if (jobs === undefined) continue;
     if (jobs.length === 0) return known ?? { jobs };
     known = { jobs, master };
-    if (
-      cluster.masters.length === 1 ||
-      (await mastersOf(cluster).responseOf(master, "is-leading", {})).result
-    )
-      break;
+    if (cluster.masters.length === 1) break;
+    if ((await mastersOf(cluster).responseOf(master, "is-leading", {})).result) break;
   }
   return known ?? { jobs: [], isUnknown: true };
 }

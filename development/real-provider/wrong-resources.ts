@@ -177,13 +177,7 @@ const DATA_SOURCES: Readonly<Record<string, readonly Case[]>> = {
 
 function casesOf(kind: Kind, cases: Readonly<Record<string, readonly Case[]>>): WrongResource[] {
   return Object.entries(cases).flatMap(([type, ofType]) =>
-    ofType.map(([fault, config, decision]) => ({
-      kind,
-      type,
-      fault,
-      config,
-      refused: decision === undefined,
-    })),
+    ofType.map(([fault, config, decision]) => ({ kind, type, fault, config, refused: !decision })),
   );
 }
 

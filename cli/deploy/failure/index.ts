@@ -94,10 +94,8 @@ export function explain(failure: TerraformFailure, failed: FailedCommand): strin
         knownCause(error, failed) ?? scriptCause(error, outputs, roles, failed) ?? otherCause(error, roles),
     ),
   );
-  if (
-    failed.command === "deploy" &&
-    allLocalProvisionersOf(failed.template).some(({ name }) => name === "clean-host")
-  ) {
+  const provisioners = failed.command === "deploy" ? allLocalProvisionersOf(failed.template) : [];
+  if (provisioners.some(({ name }) => name === "clean-host")) {
     const { var: values, varFile } = failed.options ?? {};
     causes.push(...lossAdvice(failure, causes, commandLine([], { var: values, varFile }, "recover")));
   }

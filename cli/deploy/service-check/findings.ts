@@ -41,11 +41,9 @@ export interface Problem {
 /** @param responses of masters that can say what runs. One may have missed a deploy, so the newest declaration counts */
 export function findingOf(expected: Expected, responses: readonly MasterResponse[]): Finding {
   const { name, isJob, builtImage } = expected;
+  const declared = ({ declarations }: MasterResponse) => declarations?.find((one) => one.name === name);
   const [known] = responses
-    .map((response) => ({
-      ...response,
-      declaration: response.declarations?.find((one) => one.name === name),
-    }))
+    .map((response) => ({ ...response, declaration: declared(response) }))
     .sort((one, other) => (other.declaration?.generation ?? 0) - (one.declaration?.generation ?? 0));
   const { declaration, declarations, pins } = known ?? {};
   const replicas = known?.replicas?.filter(({ service }) => service === name) ?? [];

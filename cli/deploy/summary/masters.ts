@@ -17,10 +17,8 @@ export async function fetchDeclarations(
   planned: PlannedStack,
   query = queryCluster,
 ): Promise<DeclarationsByCluster> {
-  const responses = clustersToQuery(planned).map(
-    async (output) => [output.name, await query(output, planned.folder)] as const,
-  );
-  return new Map(await Promise.all(responses));
+  const ask = async (output: ClusterOutput) => [output.name, await query(output, planned.folder)] as const;
+  return new Map(await Promise.all(clustersToQuery(planned).map(ask)));
 }
 
 /** The services and jobs of the cluster in an output; undefined if its masters cannot be asked. */

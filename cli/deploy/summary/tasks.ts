@@ -182,9 +182,8 @@ export function addressesOf(...changes: (Change | undefined)[]): string[] {
 /** Whether a resource starts a service, installs or runs a job, ends an update, or uploads files to a volume. */
 export function isOfTask({ metadata, block }: Change): boolean {
   const { installs, runs, endsUpdate } = metadata;
-  return (
-    (installs ?? runs ?? endsUpdate) !== undefined || provisionerInput(block, "upload-files") !== undefined
-  );
+  const uploads = provisionerInput(block, "upload-files");
+  return (installs ?? runs ?? endsUpdate ?? uploads) !== undefined;
 }
 
 /** The addresses of the resources that a deploy creates or replaces. */

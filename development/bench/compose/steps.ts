@@ -115,13 +115,9 @@ function responseOf(trial: Trial, service: Service): Promise<string> {
   });
 }
 
-async function waitFor<T>(
-  { workspace }: Trial,
-  what: string,
-  look: () => Promise<T | undefined>,
-): Promise<T> {
+async function waitFor<T>(trial: Trial, what: string, look: () => Promise<T | undefined>): Promise<T> {
   for (const end = now() + TIMEOUT_SEC; now() < end; await sleep(100)) {
-    const found = await workspace.bounded(what, look);
+    const found = await trial.workspace.bounded(what, look);
     if (found !== undefined) return found;
   }
   throw new Error(

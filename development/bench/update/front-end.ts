@@ -71,12 +71,8 @@ export async function firstResponses(
 /** The home page, or an empty text if the request fails. */
 async function homePage(socket: Socket): Promise<string> {
   try {
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      get({ createConnection: () => socket, signal: AbortSignal.timeout(REQUEST_MS) }, resolve).on(
-        "error",
-        reject,
-      );
-    });
+    const options = { createConnection: () => socket, signal: AbortSignal.timeout(REQUEST_MS) };
+    const response = await new Promise<IncomingMessage>((done, fail) => get(options, done).on("error", fail));
     return response.statusCode === 200 ? await text(response) : "";
   } catch {
     return "";
