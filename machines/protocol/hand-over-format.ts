@@ -48,12 +48,15 @@ export interface HandOver {
   };
 }
 
-/** The last run of a definition that has exited with 0 by itself, or after whose failure the restart policy allows no more. */
-export interface Completion {
-  /** The ids of the task, its framework and its agent. */
+/** One run of a task: the ids of the task, its framework and its agent. */
+export interface Run {
   readonly task: string;
   readonly framework: string;
   readonly agent: string;
+}
+
+/** The last run of a definition that has exited with 0 by itself, or after whose failure the restart policy allows no more. */
+export interface Completion extends Run {
   /** Whether the replica has completed. False if it must run all the same, as after `restart`. */
   readonly holds: boolean;
   /** Why the replica stays down, if that run has failed. `holds` is false then. */

@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import type { Credentials } from "../../machines/runtime/aws/signature";
 import type { CloudObject } from "../aws/provider";
 import { ACCOUNT, iamArn } from "../aws/provider/aws/naming";
 import { accessKeyOf, isSigned, type RequestHead } from "./request-signature";
@@ -12,13 +13,6 @@ const ASSUME_ROLE = "sts:AssumeRole";
 export interface Access {
   readonly action: string;
   readonly resource: string;
-}
-
-/** Credentials, with the names that the metadata service gives them. */
-export interface Credentials {
-  readonly AccessKeyId: string;
-  readonly SecretAccessKey: string;
-  readonly Token: string;
 }
 
 /** The temporary use of a role. */

@@ -22,35 +22,20 @@ import { userDataOf } from "./instance-facts";
 import { LabNamespace } from "./lab-namespace";
 import { LoopDisks } from "./loop-disks";
 import { imageHost } from "./image-host";
-import { forward, LabMachine, needsContainers } from "./machine";
+import { forward, LabMachine, type LabMachineOptions, needsContainers } from "./machine";
 import { privatePlace } from "./network-settings";
 import { OwnHosts } from "./own-hosts";
 import { RESOLVER } from "./cloud-init-seed";
 import { DISKS, MACHINES, NAMES, sweepLab } from "./sweep-lab";
-import type { Accelerator } from "./virtual/accelerator";
 import { Downloads, SERVICE_ADDRESSES, VpcServices } from "./vpc-services";
 
 export type { Circumstances } from "./circumstances";
 export type { LabMachine } from "./machine";
 export type { LabCommandResult } from "./machine-access";
 
-export interface LabOptions extends Downloads {
+export interface LabOptions extends Downloads, Pick<LabMachineOptions, "tree" | "accelerator" | "mesosDisk"> {
   /** Absolute path of the lab's own folder, which holds its keys and the machines' disks. Created if it is missing. */
   readonly directory: string;
-  /** The tree of files machines start from. */
-  readonly tree: string;
-  /**
-   * Makes the machines virtual ones. The tree must then have a kernel.
-   *
-   * @default - they are containers
-   */
-  readonly accelerator?: Accelerator;
-  /**
-   * Whether /var/lib/mesos is a disk of its own in containers. Without one, Mesos copies a task's whole image at each start.
-   *
-   * @default false
-   */
-  readonly mesosDisk?: boolean;
 }
 
 /** A port in the network of a lab. */

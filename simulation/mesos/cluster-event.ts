@@ -1,4 +1,4 @@
-import type { FrameworkInfo, Status, Task } from "./cluster-state";
+import type { FrameworkInfo, Offer, Status, Task } from "./cluster-state";
 import type { Resources } from "./resources";
 import type { StatusUpdate } from "./status-update";
 import type { TaskInfo } from "./task-info";
@@ -87,11 +87,7 @@ export type ClusterEvent =
 export type Happening = ClusterEvent & { readonly at: number };
 
 /** An offer as its framework sees it. */
-export interface SeenOffer {
-  readonly id: string;
-  readonly agent: string;
-  readonly resources: Resources;
-}
+export type SeenOffer = Omit<Offer, "framework">;
 
 /** A message from the leader to the process of a framework. */
 export type Message =

@@ -6,7 +6,7 @@ import { ValidationError } from "../../errors";
 import { validateKnownText } from "../../private/property-kinds";
 import type { IVolume } from "../volumes/volume";
 import { UpdateStrategy } from "./update-strategy";
-import { replicasProperty } from "../placement/demand";
+import { type Demand, replicasProperty } from "../placement/demand";
 import { invalid, shown, validateCount, validateFlag } from "../../private/value-checks";
 
 /** A volume of a task, and where the task finds it. */
@@ -47,13 +47,9 @@ export interface TaskVolume {
 }
 
 /** The properties of a task that decide whether its replicas use a volume at once. */
-interface Replicated {
+interface Replicated extends Pick<Demand, "replicas" | "autoscaling" | "spread" | "hostPorts"> {
   readonly volumes: readonly TaskVolume[];
-  readonly replicas: number;
-  readonly autoscaling?: object;
   readonly updateStrategy: UpdateStrategy;
-  readonly spread: boolean;
-  readonly hostPorts: readonly number[];
 }
 
 /** Paths that Mesos mounts in every container. */

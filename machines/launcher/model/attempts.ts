@@ -1,13 +1,10 @@
 /** The runs of tasks that the leading master remembers, with the reasons and messages that only `GET_TASKS` has. */
+import type { Run } from "../../protocol/hand-over-format";
 import { labelIn } from "../../runtime/model/definition";
 import type { GetTasks, StatusV1 } from "../../runtime/model/mesos-json";
 import { exceededLimit, type Status, statusesOf } from "./memory";
 
-export interface Attempt {
-  /** The ids of the task, its framework and its agent. */
-  readonly task: string;
-  readonly framework: string;
-  readonly agent: string;
+export interface Attempt extends Run {
   readonly hash?: string;
   readonly state: string;
   /** Whether the leader lists it neither as completed nor as unreachable. */

@@ -1,15 +1,10 @@
-import type { ValueType } from "./schema";
+import type { Attribute, ValueType } from "./schema";
 
 /** Kind of collection that holds the instances of a structure. */
 export type StructShape = "list" | "set" | "map" | "single";
 
 /** One attribute or block as a class of the bindings declares it. */
-export interface Member {
-  /** Name as Terraform spells it. */
-  readonly name: string;
-  readonly computed: boolean;
-  readonly optional: boolean;
-  readonly required: boolean;
+export interface Member extends Pick<Attribute, "name" | "computed" | "optional" | "required"> {
   /** Type of a plain attribute; absent for a structure. */
   readonly type?: ValueType;
   /** Name of the structure, and the collection that holds its instances; absent for a plain attribute. */

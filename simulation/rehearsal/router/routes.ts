@@ -6,30 +6,13 @@ import {
   isGuarded,
   routePattern,
 } from "../../../machines/protocol/guarded-paths";
-import type { RouteSpec } from "../../../lib/contracts/task-spec";
+import type { DeclaredRoute } from "../../../machines/runtime/feed/route-tables";
 
 /** A route as `machines/runtime/router/routes.ts` describes it, with its task. */
-export interface Route extends Pick<
-  RouteSpec,
-  "rateLimits" | "responseTimeoutSec" | "protocol" | "requestLog"
-> {
+export interface Route extends Omit<DeclaredRoute, "host" | "certificate"> {
   readonly task: string;
-  readonly environments?: readonly string[];
   readonly host?: string | null;
-  readonly path: string;
-  readonly port?: number;
-  readonly redirectTo?: string;
-  readonly cidrs?: readonly string[];
-  /** SHA-256 of the credentials of basic authentication. */
-  readonly login?: string;
-  readonly users?: readonly (readonly [name: string, hash: string])[];
   readonly certificate?: string;
-  readonly page?: string;
-  readonly pathMatch?: "prefix" | "exact";
-  readonly taskPath?: string;
-  readonly redirects?: readonly { pattern: string; location: string; permanent?: boolean }[];
-  readonly requestHeaders?: Readonly<Record<string, string>>;
-  readonly responseHeaders?: Readonly<Record<string, string>>;
 }
 
 /** Address and port of a replica. */

@@ -1,10 +1,11 @@
+import type { Run } from "../../../protocol/hand-over-format";
 import { type LogLines, logText } from "../../../protocol/requests/logs";
 import { cached } from "../../../runtime/model/cached";
 import { ownLines } from "../../../runtime/model/executor-lines";
 import { parseTaskId } from "../../../runtime/model/ids";
 import type { View } from "../../../runtime/model/view";
 import type { Context } from "../command";
-import { keyOf, PART_BYTES, type Run, SandboxFile, type Stream, STREAMS } from "./sandbox";
+import { keyOf, PART_BYTES, SandboxFile, type Stream, STREAMS } from "./sandbox";
 
 /** One output of a run, and how far it has been printed. */
 interface Followed {

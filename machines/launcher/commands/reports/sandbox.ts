@@ -1,15 +1,9 @@
 /** Reads the output of tasks from their sandboxes on the agents. */
+import type { Run } from "../../../protocol/hand-over-format";
 import { parseJson } from "../../../runtime/model/definition";
 import { ownLines } from "../../../runtime/model/executor-lines";
 import type { View } from "../../../runtime/model/view";
 import type { Host, Mesos } from "../../../runtime/system/ports";
-
-/** One run of a task: the ids of the task, its framework and its agent. */
-export interface Run {
-  readonly task: string;
-  readonly framework: string;
-  readonly agent: string;
-}
 
 /** A task keeps its id when it restarts, but gets a new framework. */
 export const keyOf = ({ task, framework }: Run): string => `${task} ${framework}`;

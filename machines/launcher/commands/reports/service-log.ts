@@ -1,3 +1,4 @@
+import type { Run } from "../../../protocol/hand-over-format";
 import { parseTaskId } from "../../../runtime/model/ids";
 import type { GetTasks } from "../../../runtime/model/mesos-json";
 import { type Handler, Refusal, requireCount } from "../../api/handler";
@@ -5,7 +6,7 @@ import { type Attempt, attemptsIn } from "../../model/attempts";
 import { readService, type Service } from "../../model/declared";
 import { type Context, requireName } from "../command";
 import { TaskOutput } from "./output";
-import { keyOf, type Run } from "./sandbox";
+import { keyOf } from "./sandbox";
 
 /** Number of times that an agent is asked for the rest of a run that has ended. */
 const MOST_TRIES = 3;

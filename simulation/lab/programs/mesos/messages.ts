@@ -11,12 +11,16 @@ export const AGENT_PATHS = {
   pong: "/master/mesos.internal.PongSlaveMessage",
 } as const;
 
-/** A task that an agent has when it registers: one that runs, or one whose end has not been acknowledged. */
-export interface ReportedTask {
+/** A task, and the framework that has launched it. */
+interface Launch {
   readonly framework: string;
   readonly info: FrameworkInfo;
   readonly task: TaskInfo;
   readonly container: string;
+}
+
+/** A task that an agent has when it registers: one that runs, or one whose end has not been acknowledged. */
+export interface ReportedTask extends Launch {
   readonly state: TaskState;
   readonly statuses: readonly Status[];
 }
@@ -49,13 +53,7 @@ export interface AgentUpdate {
 export type ToAgent =
   | { readonly kind: "registered"; readonly id: string }
   | { readonly kind: "ping" }
-  | {
-      readonly kind: "launch";
-      readonly framework: string;
-      readonly info: FrameworkInfo;
-      readonly task: TaskInfo;
-      readonly container: string;
-    }
+  | ({ readonly kind: "launch" } & Launch)
   /** A framework has a new name, labels or failover timeout. The agent reports that to the next leader. */
   | { readonly kind: "framework"; readonly framework: string; readonly info: FrameworkInfo }
   | { readonly kind: "kill"; readonly framework: string; readonly task: string }
