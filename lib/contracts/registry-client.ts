@@ -4,6 +4,7 @@
  *
  * @see https://distribution.github.io/distribution/spec/auth/token/
  */
+import { objectOf, parsed } from "./attempt";
 
 /** A request. Its redirects are followed, and other hosts do not get its `Authorization`. */
 export interface Request {
@@ -145,10 +146,7 @@ function dropsHttps(from: string, to: string): boolean {
 }
 
 function tokenIn(body: string): string {
-  try {
-    const { token, access_token: other } = JSON.parse(body) as Record<string, string | undefined>;
-    return (token ?? other ?? "").replace(/[^ -~]/g, "");
-  } catch {
-    return "";
-  }
+  const { token, access_token: other } = objectOf(parsed(body));
+  const text = token ?? other;
+  return typeof text === "string" ? text.replace(/[^ -~]/g, "") : "";
 }

@@ -57,11 +57,10 @@ export class AwsServices {
 
   /** Waits until a machine reports that it has left its group, for a minute at most. */
   public async untilLeft(id: string): Promise<void> {
-    let timer: NodeJS.Timeout | undefined;
-    await new Promise<void>((resolve) => {
-      this.leaving.set(id, resolve);
-      timer = setTimeout(resolve, LEAVING_MS);
-    });
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const timer = setTimeout(resolve, LEAVING_MS);
+    this.leaving.set(id, resolve);
+    await promise;
     clearTimeout(timer);
     this.leaving.delete(id);
   }

@@ -12,6 +12,7 @@ import {
   Tokenization,
 } from "cdktf";
 import { Construct } from "constructs";
+import { attempt } from "../../contracts/attempt";
 import { ValidationError } from "../../errors";
 import { sha256 } from "../../contracts/hash";
 import { referencesIn } from "../../private/references";
@@ -177,10 +178,7 @@ export class Outbound extends Construct {
    */
   private textOf(value: string | string[] | number, place: string): string {
     const resolver = new DefaultTokenResolver(new StringConcat());
-    try {
-      return String(Tokenization.resolve(value, { scope: this, resolver, preparing: false }) ?? place);
-    } catch {
-      return place;
-    }
+    const options = { scope: this, resolver, preparing: false };
+    return attempt(() => String(Tokenization.resolve(value, options) ?? place)) ?? place;
   }
 }

@@ -111,14 +111,10 @@ export class Settings {
 
   /** All sections, by their names in lower case. */
   public sections(): Map<string, Settings> {
-    const found = new Map<string, Setting[]>();
-    for (const one of this.all.filter(({ key }) => key !== "")) {
-      const [name = "", ...rest] = one.key.split(".");
-      const members = found.get(name.toLowerCase()) ?? [];
-      members.push({ ...one, key: rest.join(".") });
-      found.set(name.toLowerCase(), members);
-    }
-    return new Map([...found].map(([name, members]) => [name, new Settings(members)]));
+    const named = this.all.filter(({ key }) => key !== "");
+    const found = Map.groupBy(named, ({ key }) => (key.split(".")[0] ?? "").toLowerCase());
+    const below = (one: Setting) => ({ ...one, key: one.key.split(".").slice(1).join(".") });
+    return new Map([...found].map(([name, members]) => [name, new Settings(members.map(below))]));
   }
 
   /** @throws Refusal if a key is not one of these */

@@ -85,12 +85,10 @@ export function readService(host: Store, name: string): Service {
 
 /** Reads all services that have a definition, by their names. */
 export function readServices(host: Store): Map<string, Service> {
-  const filesOf = new Map<string, string[]>();
-  for (const file of host.files.list(host.paths.tasks)) {
-    const name = serviceOfFile(file);
-    if (name !== undefined) filesOf.set(name, (filesOf.get(name) ?? []).concat(file));
-  }
-  const services = [...filesOf].map(([name, files]) => serviceOf(host, name, files));
+  const filesOf = Map.groupBy(host.files.list(host.paths.tasks), serviceOfFile);
+  const services = [...filesOf].flatMap(([name, files]) =>
+    name === undefined ? [] : serviceOf(host, name, files),
+  );
   return new Map(services.filter(({ installed }) => installed.length > 0).map((one) => [one.name, one]));
 }
 

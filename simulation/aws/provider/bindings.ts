@@ -35,9 +35,8 @@ export class Bindings {
     return readdirSync(this.libDirectory)
       .filter((entry) => !entry.includes(".") && entry !== "provider")
       .filter((entry) => entry.startsWith(prefix) === (kind === "data"))
-      .map((entry) =>
-        this.typeName(kind === "data" ? entry.slice("data-".length) : `${this.provider}-${entry}`),
-      );
+      .map((entry) => (kind === "data" ? entry.slice("data-".length) : `${this.provider}-${entry}`))
+      .map((name) => name.replaceAll("-", "_"));
   }
 
   /**
@@ -73,10 +72,6 @@ export class Bindings {
           ? `data-${name}`
           : name.slice(this.provider.length + 1);
     return join(this.libDirectory, folder, "index.js");
-  }
-
-  private typeName(folder: string): string {
-    return folder.replaceAll("-", "_");
   }
 }
 

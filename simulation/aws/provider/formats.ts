@@ -37,7 +37,7 @@ const FORMATS: Readonly<Record<Format, FormatCheck>> = {
     name: "an IPv6 CIDR block",
     fits: (value) => /^[^/]+\/\d+$/.test(value) && isIPv6(value.split("/")[0] ?? ""),
   },
-  json: { name: "a JSON object", fits: isJsonObject },
+  json: { name: "a JSON object", fits: (value) => isObject(parsed(value)) },
   time: {
     name: "a time like 2030-01-31T12:00:00Z",
     fits: (value) => /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(Z|[-+]\d\d:\d\d)$/.test(value),
@@ -56,8 +56,4 @@ export function formatProblem(value: string, format: Format): string | undefined
 function firstOfNetwork(value: string): string | undefined {
   const cidr = parseCidr(value);
   return cidr && formatCidr(cidr);
-}
-
-function isJsonObject(value: string): boolean {
-  return isObject(parsed(value));
 }
