@@ -127,11 +127,8 @@ function preserveIdentity(scope: Construct, props: ComposeApplicationProps, plan
     ({ state, isOptional }) => state === "missing" && !isOptional,
   );
   const needsPath = lacksValue || services.some(({ isJob }) => isJob);
-  preservePath(
-    scope,
-    [`application ${name}`, ...(isNamedById ? [`application of ${members}`] : [])],
-    needsPath,
-  );
+  const keys = [`application ${name}`, ...(isNamedById ? [`application of ${members}`] : [])];
+  preservePath(scope, keys, needsPath);
 }
 
 /** The warnings of tasks quote their properties, and the manifest keeps them. */

@@ -148,17 +148,11 @@ export class FolderImages extends Construct {
         ? undefined
         : new ImageRepository(scope, "Repository", taskRegistry.clusterName, plan.name).provisionerInput;
     const image = `${ecr?.url ?? `${FOLDER_REGISTRY}/${plan.name}`}:${plan.tag}`;
+    const input = { ...onMasters(taskRegistry), task: task.node.path, build, ecr };
     const resource = new NullResource(scope, "Resource", {
       triggers: { image, ...launcherTriggers(taskRegistry) },
       dependsOn: taskRegistry.files.upload(),
-      provisioners: [
-        localProvisioner(scope, "deploy-image", {
-          ...onMasters(taskRegistry),
-          task: task.node.path,
-          build,
-          ecr,
-        }),
-      ],
+      provisioners: [localProvisioner(scope, "deploy-image", input)],
     });
     const tasks: string[] = [];
     withMetadata(resource, () => ({ image: { build, tasks } }));

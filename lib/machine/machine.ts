@@ -141,12 +141,8 @@ export class Machine extends Construct {
    */
   public preserveType(refusal?: string): void {
     const type = `"${this.instance.instanceTypeInput}"`;
-    preserveAttribute(
-      this.instance,
-      "instance_type",
-      type,
-      refusal === undefined ? undefined : () => refusal,
-    );
+    const message = refusal === undefined ? undefined : () => refusal;
+    preserveAttribute(this.instance, "instance_type", type, message);
   }
 }
 

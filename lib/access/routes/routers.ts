@@ -278,12 +278,8 @@ export class Routers extends Construct {
       { type: "file", content: this.secrets(isMaster), destination: `${UPLOAD}/secrets.json` },
       { type: "remote-exec", inline: [setUp("install", ...(isOnlyIpv4Out ? ["--only-ipv4-out"] : []))] },
     ];
-    const access = provisionerAccess(ssh, [machine]);
-    const restore = localProvisioner(this, "restore-certificates", {
-      access,
-      root: ROOT,
-      cluster: clusterName,
-    });
+    const input = { access: provisionerAccess(ssh, [machine]), root: ROOT, cluster: clusterName };
+    const restore = localProvisioner(this, "restore-certificates", input);
     const keys = isMaster
       ? secretsHash(this, "DnsKeysHash", clusterName, this.options?.dnsEnvironment ?? {})
       : undefined;

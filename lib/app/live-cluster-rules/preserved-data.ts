@@ -80,12 +80,8 @@ export function preserveDataKeys(record: TerraformData, settings: Settings, othe
     if (key.isSet) continue;
     const recorded = `try(self.${attribute}, "${NOTHING}")`;
     preserveAttribute(record, attribute, `"${NOTHING}"`);
-    addCheck(
-      record,
-      "postcondition",
-      `${recorded} == "${NOTHING}"`,
-      missingKeyRefusal(key, `\${${recorded}}`),
-    );
+    const refusal = missingKeyRefusal(key, `\${${recorded}}`);
+    addCheck(record, "postcondition", `${recorded} == "${NOTHING}"`, refusal);
   }
 }
 

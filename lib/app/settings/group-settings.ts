@@ -20,8 +20,6 @@ export function addGroups(cluster: MesosCluster, groups: GroupSettings): void {
 
 /** Number of agents in all groups, except those of which AWS decides how many there are. */
 export function groupedAgents(groups: GroupSettings): number {
-  return Object.values(groups).reduce(
-    (sum, group) => sum + ("maxCount" in group ? 0 : (group.agentCount ?? 1)),
-    0,
-  );
+  const counts = Object.values(groups).map((group) => ("maxCount" in group ? 0 : (group.agentCount ?? 1)));
+  return counts.reduce((sum, count) => sum + count, 0);
 }

@@ -148,11 +148,8 @@ export function objectOf<T>(name: string, keys: Keys<T>, rule?: string): Kind<T>
       });
       const missing = required.filter((key) => !(key in value));
       if (missing.length > 0) {
-        throw settingRefusal(
-          place,
-          rule === undefined ? `have ${missing.join(", ")} too` : `be ${rule}`,
-          value,
-        );
+        const demand = rule === undefined ? `have ${missing.join(", ")} too` : `be ${rule}`;
+        throw settingRefusal(place, demand, value);
       }
       return Object.fromEntries(entries) as T;
     },

@@ -132,12 +132,8 @@ export class Masters extends Construct {
       machine.preserveType(index === 0 ? props.typeRefusal(machine.address) : undefined);
     }
     const masterCount = props.places.length;
-    preserveMachineRoles(
-      this.node.scope as Construct,
-      machine,
-      props.agentGroupId !== undefined,
-      masterCount,
-    );
+    const runsTasks = props.agentGroupId !== undefined;
+    preserveMachineRoles(this.node.scope as Construct, machine, runsTasks, masterCount);
     if (masterCount > 1) {
       const member = { clusterName: props.owner, master: index + 1, masterCount };
       machine.instance.provisioners = [leaveMajority(this, member)];

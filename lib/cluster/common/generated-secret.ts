@@ -89,13 +89,10 @@ export function passwordHashFile(record: TerraformData, clusterName: string): st
 
 function generation(record: TerraformData, clusterName: string, isNeeded: string): LocalExecProvisioner[] {
   const file = secretFile(record, clusterName, "self");
+  const input = { file, isNeeded: provisionerCondition(isNeeded), recordId: "${self.id}" };
   // Terraform hides the output of the first if it depends on 'clusterSecret'.
   return [
-    localProvisioner(record, "generate-secret", {
-      file,
-      isNeeded: provisionerCondition(isNeeded),
-      recordId: "${self.id}",
-    }),
+    localProvisioner(record, "generate-secret", input),
     localProvisioner(record, "report-secret", { file }),
   ];
 }

@@ -29,17 +29,10 @@ export function referToProject(
   options = checkedProps(scope, "ProjectReferenceOptions", options);
   validateKind(scope, "workspace", options.workspace, { kind: "text" });
   const project = projectFolder(scope, folder);
-  const { stack, outputName, output } = declaredCluster(
-    scope,
-    copyOf(scope, project) ?? project,
-    options.cluster,
-  );
-  const { reader, ...home } = stateLocation(
-    scope,
-    project,
-    stack,
-    workspaceOf(scope, stack, options.workspace),
-  );
+  const source = copyOf(scope, project) ?? project;
+  const { stack, outputName, output } = declaredCluster(scope, source, options.cluster);
+  const workspace = workspaceOf(scope, stack, options.workspace);
+  const { reader, ...home } = stateLocation(scope, project, stack, workspace);
   const state = new ProjectState(scope, "State", () => reader, outputName);
   const place = relative(originalProject(scope) ?? resolve(), project);
   const title = terraformLiteral(`The cluster ${output.name} of the stack ${stack.name} in ${place}`);

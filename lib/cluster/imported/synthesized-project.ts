@@ -85,13 +85,8 @@ function clustersIn(stack: SynthesizedStack): DeclaredCluster[] {
 
 function readStacks(scope: Construct, project: string): SynthesizedStack[] {
   const settings = join(project, "cdktf.json");
-  if (!existsSync(settings))
-    throw folderRefusal(
-      scope,
-      "a folder with a cdktf.json",
-      project,
-      "a relative path begins at this project",
-    );
+  const hint = "a relative path begins at this project";
+  if (!existsSync(settings)) throw folderRefusal(scope, "a folder with a cdktf.json", project, hint);
   try {
     const outdir = resolve(project, readJson<{ output?: string }>(settings).output ?? "cdktf.out");
     const listed = Object.values(readJson<Manifest>(join(outdir, "manifest.json")).stacks);

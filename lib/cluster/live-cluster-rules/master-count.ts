@@ -56,9 +56,7 @@ export class MasterCount extends Construct {
     const allowed = isGrowing
       ? `(${isGrowing} && self.input.master_count == 1 ? 1 : 3)`
       : String(masterCount);
-    preserveAttribute(this.record, "input.master_count", allowed, (deployed) =>
-      this.refusal(props, deployed),
-    );
+    preserveAttribute(this.record, "input.master_count", allowed, (live) => this.refusal(props, live));
   }
 
   private checksInAws(

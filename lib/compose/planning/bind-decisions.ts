@@ -38,10 +38,7 @@ export function evaluateBinds(
 ): Map<ServiceBind, MountDecision> {
   const decisions = new Map<ServiceBind, MountDecision>();
   const open = () => binds.filter((bind) => !decisions.has(bind));
-  const evaluate = (
-    some: readonly ServiceBind[],
-    rule: (bind: ServiceBind) => MountDecision | undefined,
-  ): void => {
+  const evaluate = (some: readonly ServiceBind[], rule: (bind: ServiceBind) => MountDecision | undefined) => {
     for (const bind of some) {
       const decision = rule(bind);
       if (decision !== undefined) decisions.set(bind, decision);

@@ -53,13 +53,8 @@ function fileMounts(files: Files, archive: FilesArchive | undefined): ContainerM
   }));
 }
 
-function tmpfsMount({
-  path,
-  sizeMiB,
-  mode = "1777",
-  owner,
-  [TMPFS_FLAGS]: flags,
-}: TmpfsWithFlags): ContainerMount {
+function tmpfsMount(tmpfs: TmpfsWithFlags): ContainerMount {
+  const { path, sizeMiB, mode = "1777", owner, [TMPFS_FLAGS]: flags } = tmpfs;
   const [uid, gid] = owner?.split(":").map(Number) ?? [];
   return { kind: "tmpfs", path, mode, sizeMiB, uid, gid, flags };
 }

@@ -59,10 +59,8 @@ export function kindsOf(agents: AgentPool): readonly AgentKind[] {
 /** The number of agents that AWS does not scale, if it is known. */
 export function fixedCount(agents: AgentPool): number | undefined {
   if (agents.count === undefined) return undefined;
-  return kindsOf(agents).reduce(
-    (sum, { count = 0, maxCount }) => sum + (maxCount === undefined ? count : 0),
-    0,
-  );
+  const fixed = kindsOf(agents).filter(({ maxCount }) => maxCount === undefined);
+  return fixed.reduce((sum, { count = 0 }) => sum + count, 0);
 }
 
 /** The number of agents in words, with their group if they are all in one: `3 agents of the group "Big"`. */

@@ -61,14 +61,8 @@ function sumsTooLarge(kinds: readonly AgentKind[], demands: readonly Demand[]): 
     const update = thousandths(
       Math.max(0, ...demands.filter(({ startsFirst }) => startsFirst).map((demand) => demand[property])),
     );
-    const needed = demands.reduce(
-      (sum, demand) => sum + demand.replicas * thousandths(demand[property]),
-      update,
-    );
-    const there = known.reduce(
-      (sum, { count, resources }) => sum + count * thousandths(resources[property]),
-      0,
-    );
+    const needed = demands.reduce((sum, one) => sum + one.replicas * thousandths(one[property]), update);
+    const there = known.reduce((sum, kind) => sum + kind.count * thousandths(kind.resources[property]), 0);
     if (needed <= there) return [];
     return [
       `the tasks must fit on the agents, got ${needed / 1000} ${unit} of tasks` +

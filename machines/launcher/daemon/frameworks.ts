@@ -137,11 +137,8 @@ export class Frameworks {
       });
     if (uuid !== undefined) {
       const acknowledge = { agent_id, task_id, uuid };
-      await connection.subscription.call({
-        type: "ACKNOWLEDGE",
-        framework_id: { value: framework },
-        acknowledge,
-      });
+      const { subscription } = connection;
+      await subscription.call({ type: "ACKNOWLEDGE", framework_id: { value: framework }, acknowledge });
     }
     // If only the master has declared the task ended, it comes back with its agent. This process may also have been paused since.
     if (isLive(state) || uuid === undefined) void this.watcher.refresh();

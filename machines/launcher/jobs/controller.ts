@@ -84,10 +84,7 @@ export class JobController implements Controller {
     const status = statusFiles(this.host);
     this.publish(status.waits, `${follower === undefined ? NO_LEADER : (follower.census.lacks ?? "")}\n`);
     this.publish(status.metrics, metricsText(jobs, this.host.address));
-    const reconcileSec = jobs.reduce(
-      (least, planned) => Math.min(least, this.secondsUntilDue(planned)),
-      lookSec,
-    );
+    const reconcileSec = Math.min(lookSec, ...jobs.map((planned) => this.secondsUntilDue(planned)));
     return reconcileSec === Infinity ? undefined : { reconcileSec };
   }
 

@@ -39,10 +39,8 @@ export function noteImage(
   const all = parseVersions(host.files.read(historyFile(host, name)));
   if (image === deployed || (deployed === undefined && all.some((one) => one.image === image))) return;
   const others = all.filter((one) => one.image !== image && one.image !== deployed);
-  const retained = [{ generation, image }, ...others].slice(
-    0,
-    deployed === undefined ? RETAINED : RETAINED - 1,
-  );
+  const most = deployed === undefined ? RETAINED : RETAINED - 1;
+  const retained = [{ generation, image }, ...others].slice(0, most);
   host.files.makeFolder(`${pinsFolder(host)}/${name}`, 0o700);
   host.files.write(historyFile(host, name), formatVersions(retained));
 }

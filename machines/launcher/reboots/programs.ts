@@ -15,12 +15,8 @@ export async function runForAgent(
   const root = installedRoot(host);
   if (root === undefined || !isAgent(host, machine)) return true;
   return new Promise((done) => {
-    host.processes.start(
-      `${root}/bin/${command}`,
-      [machine.address],
-      {},
-      { line: host.log, ended: (code) => done(code === 0) },
-    );
+    const ended = (code: number) => done(code === 0);
+    host.processes.start(`${root}/bin/${command}`, [machine.address], {}, { line: host.log, ended });
   });
 }
 

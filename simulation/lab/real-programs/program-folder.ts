@@ -45,11 +45,8 @@ export function programsIn(folder: string, names: readonly string[]): RealProgra
   const only = (program: string, files: readonly string[]) => {
     const [file, other] = files;
     if (other === undefined) return file === undefined ? undefined : path.join(folder, file);
-    throw programRefusal(
-      folder,
-      `must have one file of ${program}, got ${files.join(" and ")}`,
-      "remove one",
-    );
+    const rule = `must have one file of ${program}, got ${files.join(" and ")}`;
+    throw programRefusal(folder, rule, "remove one");
   };
   const dns = names.filter((name) => /^mesos-dns(?:_.*\.deb)?$/.test(name));
   const mesos = names.filter((name) => /mesos.*\.deb$/.test(name) && !dns.includes(name));

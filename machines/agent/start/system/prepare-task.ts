@@ -54,22 +54,13 @@ export function prepareTask({ info: given, command }: Launch, own: ReadonlyMap<s
   if (given.rootfs !== undefined) requireMetadataWall();
   const isOurs = (name: string) =>
     [START_VARIABLE, IMAGE_VARIABLE].includes(name) || name.startsWith(ARGUMENT_PREFIX);
-  const info = withSecrets(
-    withVariables(
-      given,
-      variablesOf(given).filter(({ name }) => !isOurs(name)),
-    ),
-    own,
-  );
+  const others = variablesOf(given).filter(({ name }) => !isOurs(name));
+  const info = withSecrets(withVariables(given, others), own);
+  const image = valueOf(given, IMAGE_VARIABLE);
   const launch =
     spec === undefined || info.rootfs === undefined
       ? { info, command }
-      : prepareContainer(
-          { info, command },
-          spec,
-          imageOf(valueOf(given, IMAGE_VARIABLE)),
-          secretArguments(own),
-        );
+      : prepareContainer({ info, command }, spec, imageOf(image), secretArguments(own));
   // Last, since the agent's program loads them meanwhile.
   if (spec?.isProtected) run([`${BIN}/await-rules`, "required"]);
   else if (fs.existsSync("/run/cdktf-mesos-protection/follows")) run([`${BIN}/await-rules`]);

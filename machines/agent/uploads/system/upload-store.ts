@@ -135,17 +135,12 @@ export class UploadStore {
     return this.finish(transaction, tree);
   }
 
-  private finish(
-    { steps: edits, entries, version, progress, kept }: Transaction,
-    tree: VolumeTree,
-  ): Set<string> {
+  private finish(transaction: Transaction, tree: VolumeTree): Set<string> {
+    const { steps: edits, entries, version, progress, kept } = transaction;
     const missed = new Set<string>();
     for (const edit of edits) {
-      const files = {
-        staged: edit.to === undefined ? "" : this.staged(edit.to),
-        kept: retainedFile(kept, edit),
-      };
-      if (tree.apply(edit, files)) missed.delete(edit.path);
+      const staged = edit.to === undefined ? "" : this.staged(edit.to);
+      if (tree.apply(edit, { staged, kept: retainedFile(kept, edit) })) missed.delete(edit.path);
       else missed.add(edit.path);
     }
     if (edits.length > 0) this.flush();

@@ -112,14 +112,9 @@ export class ApiServer {
 
   private asMaster(request: ApiRequest, address: string): ApiResponse {
     const { state, rules } = this.cluster;
-    const apiResponse = respondAsMaster(request, {
-      state,
-      name: rules.name,
-      address,
-      now: Date.now() / 1000,
-    });
-    if (apiResponse.event) this.cluster.happen(apiResponse.event);
-    return apiResponse;
+    const response = respondAsMaster(request, { state, name: rules.name, address, now: Date.now() / 1000 });
+    if (response.event) this.cluster.happen(response.event);
+    return response;
   }
 
   private asAgent(request: ApiRequest, address: string): ApiResponse {
@@ -147,12 +142,10 @@ export class ApiServer {
   private async silenceOver(socket: net.Socket): Promise<void> {
     const leftMs = this.cluster.state.silentUntil * 1000 - Date.now();
     if (leftMs <= 0) return;
-    await new Promise<void>((resolve) => {
-      const timer = setTimeout(resolve, leftMs);
-      socket.once("close", () => {
-        clearTimeout(timer);
-        resolve();
-      });
-    });
+    const { promise, resolve } = Promise.withResolvers();
+    const timer = setTimeout(resolve, leftMs);
+    socket.once("close", resolve);
+    await promise;
+    clearTimeout(timer);
   }
 }

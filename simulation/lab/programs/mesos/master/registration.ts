@@ -10,22 +10,17 @@ export function machineOf({ address, port }: Pick<Registration, "address" | "por
 }
 
 /** Registers an agent again under its former id. The leader takes over the tasks that the agent reports. A pure function. */
-export function reregister(
-  state: ClusterState,
-  registration: Registration,
-  id: string,
-  at: number,
-): Transition {
+export function reregister(state: ClusterState, message: Registration, id: string, at: number): Transition {
   const agent: Agent = {
     id,
-    machine: machineOf(registration),
-    address: registration.hostname,
-    total: parseResources(registration.resources),
-    attributes: registration.attributes,
+    machine: machineOf(message),
+    address: message.hostname,
+    total: parseResources(message.resources),
+    attributes: message.attributes,
     registeredAt: at,
     reregisteredAt: at,
   };
-  const reports = registration.tasks.map((reported) => reportOf(reported, agent));
+  const reports = message.tasks.map((reported) => reportOf(reported, agent));
   return register(state, agent, reports);
 }
 
