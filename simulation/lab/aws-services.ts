@@ -57,7 +57,7 @@ export class AwsServices {
 
   /** Waits until a machine reports that it has left its group, for a minute at most. */
   public async untilLeft(id: string): Promise<void> {
-    const { promise, resolve } = Promise.withResolvers<void>();
+    const { promise, resolve }: PromiseWithResolvers<void> = Promise.withResolvers();
     const timer = setTimeout(resolve, LEAVING_MS);
     this.leaving.set(id, resolve);
     await promise;
