@@ -173,8 +173,8 @@ describe("the cycle of a deployment", () => {
 
     expect(code).toBe(0);
     // the launcher's files list the service, as its definition is amended, its links close, and the record of data drops it,
-    // which replaces its three guards and the release
-    expect(plans(output).at(-1)).toBe("6 to add, 1 to change, 8 to destroy");
+    // which replaces the manifest and the release
+    expect(plans(output).at(-1)).toBe("4 to add, 1 to change, 6 to destroy");
     expect(gone).toBeDefined();
     expect(await runningTasks(project.account)).toEqual(others);
   });

@@ -128,7 +128,7 @@
   {
    "path": "/etc/cdktf-mesos/node.env",
    "permissions": "0644",
-   "content": "CLUSTER_NAME=\"demo\"\nMASTERS=\"10.0.0.4\"\nMASTER_ID=\"1\"\nMESOS_QUORUM=\"1\"\nNODE_GENERATION=\"70dbb6c45696\"\nNODE_ROLE=\"master\"\nWEAVE_ENCRYPTED=\"true\"\nWEAVE_MTU=\"8916\"\nWEAVE_RANGE=\"10.32.0.0/12\"\n"
+   "content": "CLUSTER_NAME=\"demo\"\nMASTERS=\"10.0.0.4\"\nMASTER_ID=\"1\"\nMESOS_QUORUM=\"1\"\nNODE_GENERATION=\"d35eaefc5803\"\nNODE_ROLE=\"master\"\nWEAVE_ENCRYPTED=\"true\"\nWEAVE_MTU=\"8916\"\nWEAVE_RANGE=\"10.32.0.0/12\"\n"
   }
  ],
  "runcmd": [
