@@ -16,6 +16,7 @@ export const MASTERS_JOB = "masters";
 /** Alert that always fires. */
 export const HEARTBEAT = "Heartbeat";
 
+/** Path of the page. */
 export const PAGE_PATH = "/consoles/services.html";
 
 /** Ports of the three programs. */

@@ -15,8 +15,10 @@ export interface PortRule {
   readonly why: string;
 }
 
+/** Port of a Mesos master. */
 export const MESOS_MASTER_PORT = 5050;
 
+/** Port of a Mesos agent. */
 export const MESOS_AGENT_PORT = 5051;
 
 /** Port where the launcher of a master serves the feed that agents follow. On loopback it stays free for `ServiceCheck`'s tunnel. */

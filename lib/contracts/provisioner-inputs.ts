@@ -101,4 +101,5 @@ export interface ProvisionerInputs extends DeployProvisionerInputs {
   };
 }
 
+/** The name of a provisioner. */
 export type ProvisionerName = keyof ProvisionerInputs;

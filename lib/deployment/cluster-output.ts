@@ -12,6 +12,7 @@ import { guestOn } from "../private/environments";
 import { RawBlock } from "../private/raw-block";
 import { deployedHashOf } from "../private/construct-paths";
 
+/** Properties for `ClusterOutput`. */
 export interface ClusterOutputProps {
   /** The cluster's construct. */
   readonly cluster: Construct;

@@ -55,6 +55,7 @@ export interface LauncherOptions {
   readonly dependsOn?: ITerraformDependable[];
 }
 
+/** Properties for `TaskRegistry`. */
 export interface TaskRegistryProps extends SharedCluster {
   readonly ssh: ResolvedSshAccess;
   readonly options: LauncherOptions;

@@ -27,6 +27,7 @@ import {
 import { localProvisioner } from "../ssh/provisioner";
 import { type TaskElsewhere } from "../contracts/resource-metadata";
 
+/** Properties for `Teardown`. */
 export interface TeardownProps extends ClusterBasics {
   /** Masters, in the order they are tried. */
   readonly hosts: readonly MesosHost[];

@@ -1,6 +1,7 @@
 import { createRequire } from "node:module";
 import { gzipSync } from "node:zlib";
 
+/** A file on a machine. */
 export interface MachineFile {
   /** Absolute path on the machine. */
   readonly path: string;

@@ -24,6 +24,7 @@ export interface MachineAttachment {
   readonly ipv6Count?: number;
 }
 
+/** Properties for `Machine`. */
 export interface MachineProps {
   readonly owner: string;
   /** Last part of the machine's name. */

@@ -77,6 +77,7 @@ function zoneSubnet(
   });
 }
 
+/** Properties for `PrivateSubnets`. */
 export interface PrivateSubnetsProps extends SubnetsProps {
   /** Ids of the public subnets that get a NAT gateway: none, the first one, or one per zone. */
   readonly natSubnetIds: string[];

@@ -4,6 +4,7 @@ import { type ITerraformDependable, Token } from "cdktf";
 import { Construct } from "constructs";
 import { preserveAttribute } from "../private/preserved-value";
 
+/** Properties for `ZoneSubnet`. */
 export interface ZoneSubnetProps {
   readonly vpcId: string;
   /** Name of the availability zone. */

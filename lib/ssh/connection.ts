@@ -38,6 +38,7 @@ export interface SharedProvisioner {
   readonly after?: readonly string[];
 }
 
+/** A provisioner on a machine. */
 export type MachineProvisioner =
   FileProvisioner | LocalExecProvisioner | RemoteExecProvisioner | SharedProvisioner;
 

@@ -55,6 +55,7 @@ export function hasOwnLogin({ name, port, user, privateKeyFile }: MesosHost): bo
   return [name, port, user, privateKeyFile].some((value) => value !== undefined);
 }
 
+/** A machine in the outputs. */
 export function machineOutput(machine: MesosHost): MachineOutput {
   const { host, name, port, user, privateKeyFile } = machine;
   return { host, instance_id: instanceIdOf(machine), name, port, user, key_file: privateKeyFile };

@@ -15,6 +15,7 @@ import { hasOwnLogin, type MesosHost } from "./mesos-host";
 import type { ResolvedSshAccess } from "./ssh-access";
 import { machineAccess } from "./provisioner";
 
+/** Properties for `onDestroy`. */
 export interface OnDestroyProps {
   /** Machines on which the provisioners run, or an expression for their list. */
   readonly hosts: readonly MesosHost[] | string;

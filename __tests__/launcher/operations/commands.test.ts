@@ -35,7 +35,10 @@ jest.mock("../../../client/cluster/volumes/backups");
 jest.mock("../../../client/cluster/volumes/missing-folders", () => ({ missingFolders: async () => [] }));
 jest.mock("../../../client/cluster/volumes/uploads");
 jest.mock("../../../client/cluster/volumes/volume-data");
-jest.mock("../../../client/terminal/interrupt");
+jest.mock("../../../client/terminal/interrupt", () => ({
+  ...jest.createMockFromModule<object>("../../../client/terminal/interrupt"),
+  onEndSignals: () => () => undefined,
+}));
 jest.mock("../../../client/terminal/print");
 jest.mock("../../../client/terraform/provide-terraform");
 jest.mock("node:timers/promises", () => ({

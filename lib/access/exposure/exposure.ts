@@ -17,6 +17,7 @@ import {
 import { sharedWays } from "./shared-ways";
 import { type FileService, waysTo } from "./ways";
 
+/** Properties for `Exposure`. */
 export interface ExposureProps {
   /** The routers, unless the cluster is imported. */
   readonly routers?: Routers;

@@ -14,6 +14,7 @@ import { PORT_RULES, type PortRule, type Role, usedFor } from "../../contracts/p
 import { countForEach, warnOfManyRules } from "./inbound-rules";
 import { invalid, validateLiteral, validateWholeNumber } from "../../private/value-checks";
 
+/** Properties for `Firewall`. */
 export interface FirewallProps {
   readonly owner: string;
   readonly vpcId: string;

@@ -21,6 +21,7 @@ import { INTERNET_PORTS } from "./firewall";
 import { warnOfQuota } from "./outbound-checks";
 import { OutboundProtocol, type OutboundRule } from "./outbound-rule";
 
+/** Properties for `Outbound`. */
 export interface OutboundProps {
   readonly owner: string;
   readonly agentGroupId: string;

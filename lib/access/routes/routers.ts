@@ -24,6 +24,7 @@ import { validateRouter } from "./router-checks";
 import { childOf } from "../../private/shared-children";
 import { dnsProviderProblem } from "./dns-providers";
 
+/** Properties for `Routers`. */
 export interface RoutersProps extends ClusterBasics {
   /** Without them, the cluster has no routers. */
   readonly options?: RouterOptions;

@@ -8,6 +8,7 @@ import { retainSubnets } from "../live-cluster-rules/retained-subnets";
 import type { MesosHost } from "../../ssh/mesos-host";
 import { agentSubnets, ipv6Count, type NodeGroupProps } from "./node-group";
 
+/** Properties for `Agents`. */
 export interface AgentsProps extends NodeGroupProps {
   readonly count: number;
   readonly instanceProfile: string;

@@ -4,6 +4,7 @@ import { Construct } from "constructs";
 import { tags } from "../../private/tags";
 import { allowing } from "../../private/iam-policy";
 
+/** Properties for `NodeInstanceProfile`. */
 export interface NodeInstanceProfileProps {
   readonly owner: string;
   /** Last part of the name. */

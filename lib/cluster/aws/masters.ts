@@ -16,6 +16,7 @@ import { type MasterPlace } from "../common/master-addresses";
 import type { MesosHost } from "../../ssh/mesos-host";
 import { preserveMachineRoles } from "../live-cluster-rules/preserved-roles";
 
+/** Properties for `Masters`. */
 export interface MastersProps extends NodeGroupProps {
   /** Ranges of their own subnets; none if they are in the subnets of the network. */
   readonly subnetCidrs: string[];

@@ -25,6 +25,7 @@ import { ScalingGroup } from "./scaling-group";
 import type { ScalingGroupConfig } from "./scaling-group-config";
 import { TaskLogs } from "./task-logs";
 
+/** Properties for `Nodes`. */
 export interface NodesProps {
   readonly plan: ClusterPlan;
   readonly options: MesosClusterProps;

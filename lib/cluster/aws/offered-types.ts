@@ -9,6 +9,7 @@ import { terraformLiteral } from "../../private/terraform-literal";
 import { defaultNetworkId } from "../live-cluster-rules/preserved-default-network";
 import type { MasterCount } from "../live-cluster-rules/master-count";
 
+/** Properties for `OfferedTypes`. */
 export interface OfferedTypesProps {
   readonly network: INetwork;
   /** Its record keeps its input from the first deploy on, and all machines wait for it. */

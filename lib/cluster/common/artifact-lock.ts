@@ -11,6 +11,7 @@ import type { MesosHost } from "../../ssh/mesos-host";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
 import { localProvisioner, provisionerAccess } from "../../ssh/provisioner";
 
+/** Properties for `ArtifactLock`. */
 export interface ArtifactLockProps {
   readonly ssh: ResolvedSshAccess;
   /** The first master. */

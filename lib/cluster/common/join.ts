@@ -28,6 +28,7 @@ import { childOf } from "../../private/shared-children";
 import { validateSecret } from "../../private/secret-check";
 import { validatePlainText } from "../../task/properties/text-checks";
 
+/** Properties for `Join`. */
 export interface JoinProps {
   readonly clusterName: string;
   readonly masters: readonly MesosHost[];

@@ -7,6 +7,7 @@ import type { PlannedHost } from "./cluster-host";
 import { ROOT } from "./host-removal";
 import { type HostPlan } from "./host-plan";
 
+/** Properties for `HostPeers`. */
 export interface HostPeersProps extends Pick<HostPlan, "masters" | "agents" | "ssh"> {
   /** Resources that exist once all masters have joined. */
   readonly joined: readonly ITerraformDependable[];

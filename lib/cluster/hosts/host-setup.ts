@@ -19,6 +19,7 @@ import { ROOT } from "./host-removal";
 import { childOf } from "../../private/shared-children";
 import { scriptPath } from "../../machine/programs";
 
+/** Properties for `HostSetup`. */
 export interface HostSetupProps {
   readonly clusterName: string;
   readonly host: PlannedHost;

@@ -12,6 +12,7 @@ import { downloadCheck, type Sources } from "../common/download-check";
 import { passwordHashFile } from "../common/generated-secret";
 import type { Join } from "../common/join";
 
+/** Properties for `MasterGuard`. */
 export interface MasterGuardProps {
   readonly clusterName: string;
   readonly ssh: ResolvedSshAccess;

@@ -9,6 +9,7 @@ import { plural } from "../../contracts/plural";
 import { stackVariable, OPTIONAL_TEXT } from "../../private/shared-children";
 import { INSTEAD } from "../../contracts/condition-marks";
 
+/** Properties for `MasterCount`. */
 export interface MasterCountProps {
   readonly clusterName: string;
   /**

@@ -19,6 +19,7 @@ import { isWritten, Refusal, type Setting, Settings, unlessRefused, variablesOf 
 import { formerTraefikRules } from "./traefik/former-routers";
 import { readTraefik, traefikRuleOf } from "./traefik/routers";
 
+/** The routes of one service. */
 export interface ServiceRoutes {
   readonly routes: readonly PlannedRoute[];
   /** The rules that the proxy has for it, if routes of its own replace them. */

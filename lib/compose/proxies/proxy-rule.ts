@@ -60,6 +60,7 @@ export interface Surroundings {
   attempt<Result>(service: ComposeService | undefined, action: () => Result): Result | undefined;
 }
 
+/** All that is read of one proxy. */
 export interface ReadProxy {
   readonly rules: readonly ProxyRule[];
   /** The mail address of its account at the certificate authority. */

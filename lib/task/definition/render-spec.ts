@@ -26,6 +26,7 @@ export interface VolumeWithTraits extends TaskVolume {
   readonly [TRAITS]?: MountTraits;
 }
 
+/** The spec of a service. */
 export function renderServiceSpec(task: TaskSettings, context?: RoutingContext): TaskSpec {
   return {
     ...renderCommonSpec(task),

@@ -47,6 +47,7 @@ export interface AgentMember {
   readonly address: string;
 }
 
+/** A range of ports. */
 export type PortRange = readonly [first: number, last: number];
 
 /** The masters that run tasks, the other agents without a group, and those of each group. */

@@ -16,6 +16,7 @@ export const FILE_LIMITS = {
   entries: 2000,
 } as const;
 
+/** The size of files. */
 export interface FilesSize {
   readonly bytes: number;
   /** Number of files, links and folders. */

@@ -15,6 +15,7 @@ import { instanceIdOf } from "../../ssh/mesos-host";
 import type { CloudAgent } from "./volume-agent";
 import type { OwnVolumeOptions } from "./volumes";
 
+/** Properties for `Disk`. */
 export interface DiskProps extends OwnVolumeOptions {
   readonly clusterName: string;
   readonly volumeName: string;

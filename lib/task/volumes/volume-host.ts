@@ -11,6 +11,7 @@ import type { MesosHost } from "../../ssh/mesos-host";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
 import { childOf } from "../../private/shared-children";
 
+/** Properties for `VolumeHost`. */
 export interface VolumeHostProps {
   readonly machine: MesosHost;
   readonly ssh: ResolvedSshAccess;

@@ -35,6 +35,7 @@ export interface OwnVolumeOptions extends VolumeOptions {
   readonly useAnyData?: boolean;
 }
 
+/** Properties for `Volumes`. */
 export interface VolumesProps extends ClusterBasics {
   /** The resource that is created first of the whole cluster, and destroyed last. */
   readonly first: TerraformData;

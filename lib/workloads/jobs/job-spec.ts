@@ -59,6 +59,7 @@ export function jobSpec(
   return { task, schedule, timeZone, runOnDeploy, timeLimitSec, tries };
 }
 
+/** The spec of a job. */
 export function specOfJob({ task, tries, timeLimitSec, timeZone = "UTC", schedule }: JobSpec): TaskSpec {
   const { startTimeoutSec } = task;
   return { ...renderCommonSpec(task), job: { tries, timeLimitSec, startTimeoutSec, timeZone, schedule } };

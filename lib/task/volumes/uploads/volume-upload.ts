@@ -30,6 +30,7 @@ import { uploadEntries, versionOf } from "./upload-entries";
 import { liesIn, sizeText, type UploadEntry, type UploadManifest } from "../../../contracts/upload-format";
 import { addInternalOutput } from "../../../private/internal-output";
 
+/** Properties for `VolumeUpload`. */
 export interface VolumeUploadProps {
   /** A volume of this stack. */
   readonly volume: IVolume;
