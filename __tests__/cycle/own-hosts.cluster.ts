@@ -48,7 +48,7 @@ describeTerraform("a rehearsal of the template for own hosts, with only the prog
   it("lets the commands work in a second shell", async () => {
     const { code, output } = await kept.shell("for c in status open 'logs web'; do npx cdktf-mesos $c; done");
 
-    expect(output).toContain("3 of 3 are");
+    expect(output).toContain("3 of 3 replicas are healthy");
     expect(output).toContain(kept.url);
     expect(output).toContain("TASK_RUNNING for task 'web-1-");
     expect(code).toBe(0);

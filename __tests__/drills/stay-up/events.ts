@@ -109,7 +109,7 @@ export const SERVICE_EVENTS: readonly Row[] = [
   },
   {
     name: "too-little-room",
-    title: "too little room and then enough",
+    title: "too little capacity and then enough",
     play: async (cluster) => {
       for (const name of ["one", "two", "three"]) await cluster.mustDeploy(service(name, { cpus: 1.5 }));
       const { succeeded, output } = await cluster.deploy(service("web", { cpus: 1 }), FAILING_SEC);
