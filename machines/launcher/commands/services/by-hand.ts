@@ -29,8 +29,9 @@ function isStoppedByHand(host: Host, name: string): boolean {
 export const stopService: Handler<"stop"> = {
   async run(context, { name: given, cause }) {
     const name = requireName(given);
+    const isInstalled = () => isJob(context, name) || readService(context, name).installed.length > 0;
     await withTaskLock(context, name, async () => {
-      if (isJob(context, name) || readService(context, name).installed.length > 0) {
+      if (isInstalled()) {
         if (cause === undefined || !isStoppedByHand(context, name))
           context.files.write(stoppedFileOf(context, name), stopFileText({ at: context.clock.now(), cause }));
         await context.launcher.reload(name);
@@ -39,7 +40,12 @@ export const stopService: Handler<"stop"> = {
       if (left === undefined) throw new Failure(mayStillRun(name));
       if (left.length > 0) throw new Failure(stillRuns(name, left));
     });
+    // A grace period can be long, so this wait locks nobody out.
     await awaitShutdown(context, name);
+    if (isInstalled() && !context.files.exists(stoppedFileOf(context, name)))
+      throw new Failure(
+        `a deploy or start has started ${name} meanwhile; to stop it, run this command again`,
+      );
   },
 };
 
