@@ -21,7 +21,7 @@ const TOLD: Readonly<Record<string, readonly string[]>> = {
   "an agent is lost": ["agent lost and back", "agent cut off and back"],
   "an agent's process restarts": ["agent-mesos-agent-killed"],
   "a deploy removes or replaces an agent": ["agent-drained"],
-  "there is too little capacity": ["too little room and then enough"],
+  "there is too little capacity": ["too little capacity and then enough"],
   "masters or their launchers fail or restart": [
     "master-reboots",
     "launcher killed, and a task crashes meanwhile",

@@ -187,6 +187,14 @@ describe("stop and start", () => {
     expect([NEW, ...ALIKE].map(master.hasFailures)).toEqual([false, true, true]);
   });
 
+  it("fails if a colleague starts the service before its tasks have ended", async () => {
+    master.reloaded.push = () => (master.files.remove(`${master.paths.tasks}/web.paused`), 0);
+
+    expect(await master.failure("stop", { name: "web" })).toBe(
+      "a deploy or start has started web meanwhile; to stop it, run this command again",
+    );
+  });
+
   it.each<[string, () => unknown]>([
     ["still runs, in these frameworks: F-1 F-2 F-3", () => (master.mesos.tearDown = async () => true)],
     [
