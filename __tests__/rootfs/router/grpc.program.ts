@@ -88,7 +88,7 @@ function reload(): Promise<void> {
 beforeAll(async () => {
   network = await PrivateNetwork.create("haproxy");
   router = new RunningRouter(network, {});
-  // On one core, HAProxy has one thread. A second one that a busy kernel suspends just as a hold begins can find no server.
+  // On one core, HAProxy has one thread.
   router.machine.prefix = "taskset -c $(taskset -cp $$ | grep -o '[0-9]*$')";
   const pair = selfSigned(router.machine, "DNS:secure.lan");
   ({ chain } = pair);
