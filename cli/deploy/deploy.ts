@@ -5,7 +5,7 @@ import { loadMigration } from "../migration";
 import { COMMAND, progress } from "../../client/terminal/print";
 import { shellWord } from "../../lib/contracts/shell-word";
 import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
-import { withEnvironment } from "../../client/cluster/chosen-cluster";
+import { withEnvironment } from "../../client/cluster/command-advice";
 import { type Choice, readChoice } from "./chosen-services";
 import { commandLine } from "./failure";
 import { withLosses } from "./failure/lost-hosts";

@@ -1,13 +1,12 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { program } from "commander";
-import { attempt } from "../../lib/contracts/attempt";
-import { ENVIRONMENT_VARIABLE, environmentOf, PRODUCTION } from "../../lib/contracts/environment-format";
-import { COMMAND } from "../terminal/print";
+import { environmentOf, PRODUCTION } from "../../lib/contracts/environment-format";
 import { projectEnvironments } from "../stacks/stack-files";
 import { synthesizeOnce, type SynthOptions } from "../stacks/current-stacks";
 import { requireSimulatedShell } from "../terraform/aws-environment";
 import type { VariableOptions } from "../terraform/variables";
+import { withEnvironment } from "./command-advice";
 import type { DeployedCluster, DeployedProject } from "./deployed-cluster";
 import { jobNames } from "./jobs";
 import { type ClusterChoice, locateCluster, locateStack, withCurrentStacks } from "./locate-cluster";
@@ -95,13 +94,6 @@ export function requireOwnMachines({ scope, ...found }: DeployedCluster): Deploy
 export function stackOf(project: string): string {
   requireSimulatedShell(project);
   return locateStack(project, program.opts<Choice>());
-}
-
-/** The commands in a message would work on production. That holds also if the variable is set, as it may be for this command alone. */
-export function withEnvironment(message: string): string {
-  const { chosen = PRODUCTION } = attempt(() => projectEnvironments(process.cwd())) ?? {};
-  if (chosen === PRODUCTION || !message.includes(`npx ${COMMAND} `)) return message;
-  return `${message}\nTo run such a command for ${chosen}, put ${ENVIRONMENT_VARIABLE}=${chosen} before it.`;
 }
 
 /** The message of a command's error. If a service is unknown, it also queries the cluster's jobs, and names them. */
