@@ -127,9 +127,9 @@ function runOn({ cpus, memoryMiB }: typeof RENTED, template: Template): void {
     );
 }
 
-async function warnings(template: Template, room = new JobCapacity()): Promise<string> {
+async function warnings(template: Template, capacity = new JobCapacity()): Promise<string> {
   const { signal } = new AbortController();
-  const failure = await room.warn([{ name: "test", folder: "/stack", template }], signal).catch(String);
+  const failure = await capacity.warn([{ name: "test", folder: "/stack", template }], signal).catch(String);
   return jest.mocked(progress).mock.calls.splice(0).join("") + (failure ? `\n${failure}` : "");
 }
 
@@ -164,9 +164,9 @@ it("a deploy fails for a larger backup, and a stack without jobs asks only if it
   expect(warning).toMatch(/job backup has no capacity.*500 MiB.*10\.0\.1\.1 has 432 of 1200 MiB/);
   expect(warning).toContain("Error: the changes are applied, but a scheduled backup has no capacity");
   expect(definitionsIn(template).backup?.limits).toBeUndefined();
-  const room = new JobCapacity();
-  room.hear(`null_resource.Web (local-exec): ${stepLine({ lacksRoom: true })}`);
-  expect(await warnings(other, room)).toBe(warning);
+  const capacity = new JobCapacity();
+  capacity.hear(`null_resource.Web (local-exec): ${stepLine({ lacksRoom: true })}`);
+  expect(await warnings(other, capacity)).toBe(warning);
 });
 
 it("a smaller reservation of the monitoring makes room, and keeps its limit", async () => {

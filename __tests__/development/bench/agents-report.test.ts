@@ -6,7 +6,7 @@ describe("the report of the agents", () => {
   const monitoredMemory = { rssMiB: {}, pssMiB: { ...pssMiB, "mesos-metrics": 11 } };
   const small = { waitSec: 1, memory: { rssMiB: {}, pssMiB }, monitoredMemory };
   const state = { path: "/state", isOfAgents: false, isReusing: false, bytes: 3e6, perSec: 0.25 };
-  const { details, goals: verdicts } = agentsReport({
+  const { details, goals } = agentsReport({
     hasMesos: true,
     small,
     agent: { ...small, restShare: units, routeSec: units, updateSec: units, metricsSec: units },
@@ -23,7 +23,7 @@ describe("the report of the agents", () => {
   });
 
   it("counts HAProxy at rest, but not in the goals for memory", () => {
-    expect(verdicts.map(({ reached, met }) => [reached, met])).toEqual([
+    expect(goals.map(({ reached, met }) => [reached, met])).toEqual([
       ["4.00", false],
       ["46.0", true],
       ["81.0", false],

@@ -9,7 +9,7 @@ describe("the report of the isolation", () => {
       { withRules: 20, without: 10 },
     ];
 
-    const { details, goals: verdicts } = isolationReport({
+    const { details, goals } = isolationReport({
       agents: 50,
       transfers: [{ mtu: 1376, pairs }],
       settings: {
@@ -19,7 +19,7 @@ describe("the report of the isolation", () => {
       },
     });
 
-    expect(verdicts.map(({ reached, met }) => [reached, met])).toEqual([
+    expect(goals.map(({ reached, met }) => [reached, met])).toEqual([
       ["0.96", true],
       ["0.40", true],
       ["1.20", false],

@@ -1,7 +1,7 @@
 import { launcherFindings } from "../../../development/bench/launcher/launcher-report";
 
 describe("the report on the launcher", () => {
-  const { text, goals: verdicts } = launcherFindings({
+  const { text, goals } = launcherFindings({
     isReal: false,
     rest: [
       { tasks: 50, most: 1, share: 0.011, memoryMiB: 130 },
@@ -15,7 +15,7 @@ describe("the report on the launcher", () => {
   });
 
   it("applies the memory goal to the most tasks", () => {
-    expect(verdicts.map(({ goal, met }) => [goal, met])).toEqual([
+    expect(goals.map(({ goal, met }) => [goal, met])).toEqual([
       ["at most 1 % of one processor with 50 tasks", false],
       ["at most 3 % of one processor with 1000 tasks", true],
       ["at most 120 MiB with 1000 tasks", true],

@@ -226,13 +226,13 @@ describe("the recorder of events", () => {
   });
 
   it("records why a task cannot start, and the same again only after it has run", async () => {
-    controller.hindered?.(ID, "no room");
+    controller.hindered?.(ID, "no capacity");
     restart();
-    controller.hindered?.(ID, "no room");
-    expect(await see(web())).toEqual(["waiting no room", "started 10.0.1.1"]);
+    controller.hindered?.(ID, "no capacity");
+    expect(await see(web())).toEqual(["waiting no capacity", "started 10.0.1.1"]);
 
-    controller.hindered?.(ID, "no room");
-    expect(recorded()).toEqual(["waiting no room"]);
+    controller.hindered?.(ID, "no capacity");
+    expect(recorded()).toEqual(["waiting no capacity"]);
   });
 
   it("touches no file and sends no request while 1,000 tasks run", async () => {

@@ -21,7 +21,7 @@ const REPLICAS = [
   { mesos: [{ ...RUNNING, healthy: false, well: false }] },
   { mesos: [{ ...RUNNING, healthy: null, well: false }] },
   { mesos: [], last_state: "TASK_FAILED", why: "it keeps crashing" },
-  { mesos: [], why: "no room" },
+  { mesos: [], why: "no capacity" },
 ].map((replica, index) => ({
   task: `web-${index + 1}-20260101000000`,
   service: "web",
@@ -71,7 +71,7 @@ describe("status", () => {
           "web-5    not running  -          -         -        0         web:1",
           "",
           "web-4 (last state: failed): it keeps crashing",
-          "web-5 (never started): no room",
+          "web-5 (never started): no capacity",
           "",
           "1 of 5 replicas are healthy, 4 unhealthy",
         ],

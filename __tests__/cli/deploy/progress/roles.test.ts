@@ -93,7 +93,7 @@ describe("the roles of resources", () => {
     const template = synthesized(stack);
 
     expect(Object.keys(stepsIn(template)).sort()).toEqual(["agent-1", "attic", "cluster"]);
-    expect(new Roles(template).withNames("no room on 10.47.255.240")).toBe("no room on attic");
+    expect(new Roles(template).withNames("no capacity on 10.47.255.240")).toBe("no capacity on attic");
   });
 
   it("name a machine that is no longer declared by its tags", () => {

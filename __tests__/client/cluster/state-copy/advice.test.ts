@@ -10,10 +10,8 @@ it.each([
   const mark = { token: "lost", lineage: "l", serial: 0, who: "ann" };
   const master = { cluster, closed: [], stored: () => ({ mark }) };
 
-  const { blocker: obstacle } = new StackCopy(local as unknown as LocalCopy, () => [
-    master as unknown as Master,
-  ]);
+  const { blocker } = new StackCopy(local as unknown as LocalCopy, () => [master as unknown as Master]);
 
-  expect(obstacle).toContain("ann has begun a change");
-  expect(obstacle).toContain(advice);
+  expect(blocker).toContain("ann has begun a change");
+  expect(blocker).toContain(advice);
 });
