@@ -292,6 +292,19 @@ describe("no unary call fails", () => {
     expect(failures).toEqual([]);
     expect(answers).toContain("b: hello");
   });
+
+  it("at the end of a hold during which HAProxy's check has failed", async () => {
+    await router.use([`api 127.0.4.2 ${port} api-b`], { api: { id: "2", seconds: 60 } });
+    // A new process checks all its servers in its first second.
+    await reload();
+    await sleep(1100);
+    const client = await open("plain.lan");
+    replica.kill();
+    replica = await startReplica("b", "127.0.4.2");
+    await router.use([replica.line]);
+
+    expect(await client.say("hello")).toBe("b: hello");
+  });
 });
 
 it("a stream outlasts a reload", async () => {

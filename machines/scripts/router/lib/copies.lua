@@ -18,7 +18,7 @@ local BURST = 4 -- held requests that go to a replica after each try to connect
 
 local time, replicas_id = 0, nil -- of what was applied last
 local checked = os.time() -- when a load balancer last asked; one may have done so just before this process began
-local tasks = {} -- by name: its "backends" with the port of each, the set of those "ports", and the "replicas" that they have, as text
+local tasks = {} -- by name: its "backends" with the port of each, the set of those "ports", their "replicas" as text, and its "hold"
 local slots = {} -- by backend: the "ADDRESS:PORT" of each server in use, when each other one became free, and the replicas without one
 
 local function read(name)
@@ -111,6 +111,13 @@ local function follow(name, servers, wanted, is_replaced)
   for _, id in ipairs(gone) do free(id) end
 end
 
+-- A check may have failed before a restarted replica listened, and the next one comes up to a second after its hold has ended.
+local function forget_checks(task)
+  for backend in pairs(task.backends) do
+    for id in pairs(slots[backend] and slots[backend].used or {}) do core.backends[backend].servers[id]:check_force_up() end
+  end
+end
+
 local function follow_changed(files, is_replaced)
   for name, task in pairs(tasks) do
     local replicas = files.replicas[name] or ""
@@ -120,6 +127,8 @@ local function follow_changed(files, is_replaced)
       end
       task.replicas = replicas
     end
+    if task.hold and not files.holds[name] then forget_checks(task) end
+    task.hold = files.holds[name]
   end
 end
 
