@@ -5,7 +5,7 @@ import { queryReplicas, replicaName } from "../../client/cluster/replicas";
 import { serviceNames } from "../../client/cluster/service-names";
 import { clusterHelp } from "../command-line/help";
 import { print } from "../../client/terminal/print";
-import { newestDefinitions, replicaTable } from "./status/status-table";
+import { newestDefinitions, replicaTable } from "../../client/cluster/replica-table";
 
 interface PsOptions {
   readonly services?: boolean;

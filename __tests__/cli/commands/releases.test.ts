@@ -2,7 +2,7 @@ import { eventLine } from "../../../cli/commands/events/cluster-event";
 import { MergedEvents } from "../../../cli/commands/events/merged-events";
 import { command } from "../../../cli/commands/releases";
 import { commitLines } from "../../../cli/commands/status/commits";
-import { replicaTable } from "../../../cli/commands/status/status-table";
+import { replicaTable } from "../../../client/cluster/replica-table";
 import { cluster } from "../../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { LauncherError } from "../../../client/cluster/launcher/session";

@@ -1,20 +1,15 @@
 import { stoppedRemark } from "../../../machines/protocol/requests/operations";
+import { healthOf, newestDefinitions, replicaTable, stateWord } from "../../../client/cluster/replica-table";
 import {
   hasCompleted,
   isHealthy,
   isStopped,
   replicaName,
   type ReplicaStatus,
-  type TaskStatus,
 } from "../../../client/cluster/replicas";
 import { COMMAND } from "../../../client/terminal/print";
-import { textTable } from "../../../client/terminal/text";
 import { plural } from "../../../lib/contracts/plural";
-import { commitWord } from "../../../lib/contracts/release-format";
 import { commitLines } from "./commits";
-
-/** An image is shortened to fit the terminal, but not below this many columns. */
-const LEAST_IMAGE_WIDTH = 15;
 
 /** The parts of `status` that are not about replicas. */
 interface OtherFindings {
@@ -58,50 +53,13 @@ export function statusLines(
   return [...parts.flatMap((lines) => [...lines, ""]), lastLine];
 }
 
-/** The newest definition of each replica, in the order of their names. */
-export function newestDefinitions(definitions: readonly ReplicaStatus[]): ReplicaStatus[] {
-  const sorted = [...definitions].sort((one, other) =>
-    one.task.localeCompare(other.task, "en", { numeric: true }),
-  );
-  return [...new Map(sorted.map((replica) => [replicaName(replica), replica])).values()];
-}
-
-/** A row for each task of these replicas, and for each replica without one. `withCommits` adds a last column, if any has a commit. */
-export function replicaTable(
-  replicas: readonly ReplicaStatus[],
-  columns: number = process.stdout.columns || Infinity,
-  { withCommits = false } = {},
-): string[] {
-  const head = ["replica", "state", "health", "agent", "address", "restarts"];
-  const rows = replicas.flatMap((replica) =>
-    rowsOf(replica).map((cells, index) => ({
-      cells,
-      image: replica.mesos[index]?.image ?? replica.image,
-      commit: replica.mesos[index]?.declared === false ? undefined : replica.release?.commit,
-    })),
-  );
-  const hasCommits = withCommits && rows.some(({ commit }) => commit !== undefined);
-  const last = (cell: string): string[] => (hasCommits ? [cell] : []);
-  const commits = rows.map(({ commit }) => last(commit === undefined ? "-" : commitWord(commit)));
-  const others = rows.map(({ cells }, index) => [...cells, ...(commits[index] ?? [])]);
-  const used =
-    Math.max(...textTable([...head, ...last("commit")], others).map((line) => line.length)) + "  ".length;
-  const freeColumns = Math.max(LEAST_IMAGE_WIDTH, columns - used);
-  const whole = rows.map(({ cells, image }, index) => [
-    ...cells,
-    shortImage(image, freeColumns),
-    ...(commits[index] ?? []),
-  ]);
-  return textTable([...head, "image", ...last("commit")], whole);
-}
-
 /** Why replicas run nowhere: a line for each reason. The last state is here, because the table would get wider than 80 columns. */
 function absenceLines(replicas: readonly ReplicaStatus[]): string[] {
   const names = new Map<string, string[]>();
   for (const replica of replicas) {
     if (replica.mesos.length > 0 || isStopped(replica) || hasCompleted(replica)) continue;
     const why = replica.why || `to see why, run: npx ${COMMAND} logs SERVICE`;
-    const lastState = plain(replica.last_state ?? replica.state);
+    const lastState = stateWord(replica.last_state ?? replica.state);
     const name = `${replicaName(replica)} (${lastState ? `last state: ${lastState}` : "never started"})`;
     names.set(why, [...(names.get(why) ?? []), name]);
   }
@@ -142,47 +100,6 @@ function unreachableLines(replicas: readonly ReplicaStatus[]): string[] {
     .map(
       (agent) => `${agent} does not answer; if it stays away, its ${tasks} start elsewhere in about a minute`,
     );
-}
-
-function rowsOf(replica: ReplicaStatus): string[][] {
-  const { restarts, mesos } = replica;
-  const name = replicaName(replica);
-  if (mesos.length === 0) {
-    const stopped = replica.scale?.replicas === 0 ? "scaled to 0" : "stopped";
-    const what = isStopped(replica) ? stopped : "not running";
-    return [[name, hasCompleted(replica) ? "completed" : what, "-", "-", "-", String(restarts)]];
-  }
-  return mesos.map((one) => [
-    name,
-    stateOf(one),
-    healthOf(one),
-    one.agent,
-    one.address ?? "-",
-    String(restarts),
-  ]);
-}
-
-function healthOf(task: TaskStatus): string {
-  const { healthy, declared, reachable, state, well } = task;
-  if (reachable === false) return "-";
-  if (typeof healthy === "boolean") return healthy ? "healthy" : "unhealthy";
-  return state === "TASK_RUNNING" && declared === true && well === false ? "starting" : "-";
-}
-
-function stateOf({ declared, reachable, state }: TaskStatus): string {
-  if (declared === false) return `other (${plain(state)})`;
-  return reachable === false ? "unreachable" : plain(state);
-}
-
-/** An image without its registry and folders. If that is too wide, its middle is left out, so that name and version still show. */
-function shortImage(image: string | null, width: number): string {
-  const name = image?.replace(/^.*\//, "").replace(/@sha256:(\w{12})\w+$/, "@$1") ?? "-";
-  const end = Math.floor(width / 2);
-  return name.length > width ? `${name.slice(0, width - end - 1)}…${name.slice(-end)}` : name;
-}
-
-function plain(state: string): string {
-  return state.replace(/^TASK_/, "").toLowerCase();
 }
 
 /** Number of services that the line names in each group. */

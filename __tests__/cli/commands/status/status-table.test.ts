@@ -1,5 +1,6 @@
 import { type ReplicaStatus, isHealthy } from "../../../../client/cluster/replicas";
-import { replicaTable, statusLines } from "../../../../cli/commands/status/status-table";
+import { statusLines } from "../../../../cli/commands/status/status-table";
+import { replicaTable } from "../../../../client/cluster/replica-table";
 
 type Task = ReplicaStatus["mesos"][number];
 
