@@ -125,7 +125,7 @@ export async function* archiveOf(
   } catch (error) {
     // This refusal comes before the first byte.
     const { message, exitCode } = error as ProgramError;
-    if (exitCode === EXIT_CODES.noRoom)
+    if (exitCode === EXIT_CODES.noSpace)
       throw new Error(`${message}\nor add --direct, which pauses its tasks for the whole transfer`, {
         cause: error,
       });

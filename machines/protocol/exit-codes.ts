@@ -2,7 +2,7 @@
 
 export const EXIT_CODES = {
   /** `volume-data`: the agent has no free space for a copy of the volume. */
-  noRoom: 80,
+  noSpace: 80,
   /** `volume-data`: it has none for the copy of any volume. */
   diskFull: 81,
   /** `volume-data`: an archive has ended before its end marker, so nothing was unpacked. */

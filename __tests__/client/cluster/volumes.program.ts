@@ -347,7 +347,7 @@ describe("the script volume-data", () => {
 
   it.each([
     ["4096 * 1", EXIT_CODES.diskFull],
-    ["257 << 20", EXIT_CODES.noRoom],
+    ["257 << 20", EXIT_CODES.noSpace],
   ])("prints no copy if there is no room, with %s bytes free", async (free, code) => {
     box.command("stat", `echo '${free}'`);
     box.command("du", "echo $((1 << 30))");

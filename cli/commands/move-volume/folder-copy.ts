@@ -29,7 +29,7 @@ export class FolderCopy {
    */
   public async check(): Promise<string> {
     this.bytes = Number(await this.run(this.source, "size"));
-    await this.run(this.target, "require-room", String(this.bytes));
+    await this.run(this.target, "require-space", String(this.bytes));
     return `${this.volume.name} has ${mebibytes(this.bytes)} MiB.`;
   }
 

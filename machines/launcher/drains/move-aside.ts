@@ -39,7 +39,7 @@ async function awaitSuccessor(context: Context, task: Task, mayBeBlocked: boolea
   const deadline = clock.elapsed() + periods.MOVE_SEC;
   const runsInstead = (one: Task): boolean =>
     one.framework !== task.framework && one.state === "TASK_RUNNING";
-  const started = await awaitReplica(context, task, periods.ROOM_SEC, (live) => live.some(runsInstead));
+  const started = await awaitReplica(context, task, periods.CAPACITY_SEC, (live) => live.some(runsInstead));
   const successor = started?.find(runsInstead);
   if (successor === undefined) return false;
   const startedAt = clock.elapsed();

@@ -66,7 +66,7 @@ export class Slot {
     if (decision === "go" || decision === "completed" || isStandby(decision))
       [this.blocker, this.yieldedAt, this.lacksCapacity] = [undefined, undefined, false];
     const yields =
-      decision === "start" && first !== undefined && now - (this.yieldedAt ??= now) < periods.ROOM_SEC;
+      decision === "start" && first !== undefined && now - (this.yieldedAt ??= now) < periods.CAPACITY_SEC;
     this.mayStart = decision === "start" && !yields;
     if (yields) this.recorder.decide({ wait: `${first} must start first` });
     else this.recorder.decide(this.mayStart && this.blocker ? { wait: this.blocker } : decision);

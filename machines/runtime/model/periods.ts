@@ -20,7 +20,7 @@ export const DEFAULT_PERIODS = {
   /** Time limit to pull an image and fill volumes from it. */
   FILL_SEC: 1800,
   /** Time for which a further replica of a service waits, so that the first replicas of other services get capacity first. */
-  ROOM_SEC: 120,
+  CAPACITY_SEC: 120,
   /** Time for which a service that must restart after another one waits, so that replicas that lack capacity start first. */
   RESTART_SEC: 600,
   /** Time for which a task must be healthy to count as started. One without a health check may still be starting, and about to fail. */

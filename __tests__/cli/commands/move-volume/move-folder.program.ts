@@ -73,7 +73,7 @@ python3 -c '${ACL}\nprint([os.getxattr(".", name) == acl for name in names], nam
   });
 
   it.each([
-    [`on new require-room ${2 ** 52}`, "MiB free; delete files there"],
+    [`on new require-space ${2 ** 52}`, "MiB free; delete files there"],
     ["on new size", "the volume db is missing"],
     ["on old retire; mkdir old/db; on old pack", "rename the one that does not have your data"],
     ["on old pack | head -c 700 | on new unpack", "the copy of db is not complete"],

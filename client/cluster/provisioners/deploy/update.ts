@@ -80,18 +80,19 @@ export class ProvisionerUpdate {
   }
 
   /** Reports a wait that has failed, and what runs afterwards. */
-  public async fail(service: ServiceWait, { reason, report, verdict }: FailedWait): Promise<never> {
+  public async fail(service: ServiceWait, failed: FailedWait): Promise<never> {
+    const { reason, report, verdict: decision } = failed;
     const { launchers } = this;
     const { name } = service;
     if (report !== undefined) launchers.report({ text: report.lines.join("\n"), isRoutine: true });
     const failure = { service: name, reason, details: report?.brief ?? [] };
     launchers.report({ text: `${name}: ${reason}`, failure, step: this.own(name, "failed") });
-    if (verdict === undefined) throw new Reported();
-    if (verdict.kind !== "returns") {
-      const own = verdict.kind === "stays" ? [{ ...service, obstacle: verdict.obstacle }] : [];
-      return this.reportFates(name, [...own, ...(await this.spread(name, verdict)).others]);
+    if (decision === undefined) throw new Reported();
+    if (decision.kind !== "returns") {
+      const own = decision.kind === "stays" ? [{ ...service, obstacle: decision.obstacle }] : [];
+      return this.reportFates(name, [...own, ...(await this.spread(name, decision)).others]);
     }
-    const version = verdict.version ?? (await this.versionElsewhere(name, verdict.generation));
+    const version = decision.version ?? (await this.versionElsewhere(name, decision.generation));
     if (version !== undefined) {
       const phase = this.own(name, "failed; going back to the previous version");
       launchers.report({
@@ -102,7 +103,7 @@ export class ProvisionerUpdate {
       if (name === this.name) await this.undoUploads();
     } else if (this.application !== undefined)
       this.tell(name, "it has no version to roll back to, so a replica that fails stays down");
-    const { startsPrevious, undoesRoutes, others } = await this.spread(name, { ...verdict, version });
+    const { startsPrevious, undoesRoutes, others } = await this.spread(name, { ...decision, version });
     if (startsPrevious) await this.reportReturn(service);
     if (undoesRoutes)
       this.tell(
@@ -140,14 +141,14 @@ export class ProvisionerUpdate {
   /** Brings a failure to all masters. Without it, one that takes the lead would try the new version again. */
   private async spread(
     name: string,
-    verdict?: RollbackDecision,
+    decision?: RollbackDecision,
   ): Promise<{ startsPrevious: boolean; undoesRoutes: boolean; others: Fate[] }> {
-    const { application } = this;
-    const waits = verdict?.kind === "returns" && verdict.version !== undefined;
-    const responses = await this.launchers.each({ waits }, "report-failure", { name, application, verdict });
+    const waits = decision?.kind === "returns" && decision.version !== undefined;
+    const failure = { name, application: this.application, verdict: decision };
+    const responses = await this.launchers.each({ waits }, "report-failure", failure);
     const missed = responses.flatMap(({ error }) => error ?? []);
     for (const text of new Set(missed.map(({ message }) => message))) this.launchers.report({ text });
-    if (missed.length > 0 && (waits || application !== undefined))
+    if (missed.length > 0 && (waits || this.application !== undefined))
       this.tell(
         name,
         `these masters may still want the new version: ${missed.map(({ host }) => host).join(" ")}; deploy a good version soon`,
@@ -155,7 +156,7 @@ export class ProvisionerUpdate {
     return {
       startsPrevious: responses.some(({ result }) => result?.startsPrevious),
       undoesRoutes: responses.some(({ result }) => result?.undoesRoutes),
-      others: [...(verdict?.others ?? []), ...responses.flatMap(({ result }) => result?.others ?? [])],
+      others: [...(decision?.others ?? []), ...responses.flatMap(({ result }) => result?.others ?? [])],
     };
   }
 
