@@ -112,7 +112,7 @@ describe("check-host", () => {
     [
       "a port that another program has",
       () => sandbox.command("ss", `echo '${listens("tcp", "0.0.0.0:53", "named")}'`),
-      "the node needs port tcp/53, which is in use by named; stop that program, or use another host",
+      "the cluster needs port tcp/53, which is in use by named; stop that program, or use another host",
     ],
     [
       "an interrupted dpkg",

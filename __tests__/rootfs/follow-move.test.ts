@@ -19,15 +19,15 @@ describe("follow-move", () => {
   }
 
   it.each([
-    [undefined, "it is no node"],
-    ["10.40.1.13", "it is the node 10.40.1.13 of the cluster demo"],
+    [undefined, "it belongs to no cluster"],
+    ["10.40.1.13", "it is the machine 10.40.1.13 of the cluster demo"],
   ])("refuses a host whose address in the cluster is %s", async (address, found) => {
     if (address !== undefined) sandbox.settings({ HOST_ADDRESS: address });
 
     expect(await follow()).toMatchObject({
       code: 1,
       stderr: expect.stringContaining(
-        `this host must be nas, the node 10.40.1.12 of the cluster demo, but ${found};`,
+        `this host must be nas, the machine 10.40.1.12 of the cluster demo, but ${found};`,
       ),
     });
   });

@@ -20,7 +20,7 @@ describe("while another change of a node is running", () => {
 
     expect(await sandbox.node(script, ...args)).toMatchObject({
       code: 1,
-      stderr: `${script}: another change of this node has been running for 15 minutes\n`,
+      stderr: `${script}: another change of this machine has been running for 15 minutes\n`,
     });
 
     expect(sandbox.calls("flock")).toEqual([["--wait", "900", "9"]]);

@@ -177,7 +177,7 @@ describe("remove-node", () => {
     expect(await again.node("remove-node")).toEqual({
       code: 0,
       stdout: "",
-      stderr: "remove-node: there is no node on this host\n",
+      stderr: "remove-node: this host belongs to no cluster\n",
     });
     again.remove();
   });

@@ -39,15 +39,15 @@ export async function cleanHost({ access, root, clusters }: ProvisionerInputs["c
   if (status === FOREIGN) {
     if (clusters.includes("UNKNOWN"))
       progress('If that was the name of this cluster, see "A renamed cluster" in docs/own-hosts.md.');
-    return progress("Its node is not part of this stack, so it stays as it is.");
+    return progress("That cluster is not part of this stack, so the host stays as it is.");
   }
   if (status !== SSH_COULD_NOT_CONNECT)
-    throw new Error(`the node on ${address} could not be removed, see above; run this again`);
-  if (host.isGone) return progress(`${address} does not come back, so its node is not removed`);
+    throw new Error(`Mesos could not be removed from ${address}, see above; run this again`);
+  if (host.isGone) return progress(`${address} does not come back, so Mesos is not removed from it`);
   report({ missesHost: true });
   throw new Error(
     [
-      `The node on ${address} was not removed. Run this again once the host can be reached.`,
+      `Mesos was not removed from ${address}. Run this again once the host can be reached.`,
       `If it does not come back, add it to 'gone' of the cluster, and run this again. In cdktf.json, that is a key of "hosts":`,
       `  "gone": ["${name}"]`,
       `If it has only moved to another address, keep its name: { "name": "${name}", "host": "NEW_ADDRESS" }`,
@@ -71,6 +71,6 @@ async function wasReinstalled(host: Machine, { failure }: Outcome, script: strin
   const { status } = await host.run(`test ! -e ${script}`, {
     knownHosts: { file: "/dev/null", isStrict: false },
   });
-  if (status === 0) progress(`${host.address} was reinstalled: it has new host keys, and no node`);
+  if (status === 0) progress(`${host.address} was reinstalled: it has new host keys, and no Mesos`);
   return status === 0;
 }

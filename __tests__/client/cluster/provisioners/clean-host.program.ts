@@ -11,7 +11,7 @@ const RECORDS = ".cdktf-mesos/known_hosts.d";
 const HEADING = "# all host keys, as the machine told them at";
 
 const NO_ROUTE = "192.168.1.12 could not be reached at 192.168.1.12: No route to host\n";
-const STAYS = `The node on 192.168.1.12 was not removed. Run this again once the host can be reached.
+const STAYS = `Mesos was not removed from 192.168.1.12. Run this again once the host can be reached.
 If it does not come back, add it to 'gone' of the cluster, and run this again. In cdktf.json, that is a key of "hosts":
   "gone": ["192.168.1.12"]
 If it has only moved to another address, keep its name: { "name": "192.168.1.12", "host": "NEW_ADDRESS" }
@@ -81,7 +81,7 @@ describe("clean-host", () => {
     expect(await clean("192.168.1.12")).toEqual({
       code: 1,
       stdout: "",
-      stderr: "the node on 192.168.1.12 could not be removed, see above; run this again\n",
+      stderr: "Mesos could not be removed from 192.168.1.12, see above; run this again\n",
     });
     expect(isRecorded()).toBe(true);
   });
@@ -96,7 +96,7 @@ describe("clean-host", () => {
     });
     expect(await clean("192.168.1.11 192.168.1.12")).toMatchObject({
       code: 0,
-      stderr: `${NO_ROUTE}192.168.1.12 does not come back, so its node is not removed\n`,
+      stderr: `${NO_ROUTE}192.168.1.12 does not come back, so Mesos is not removed from it\n`,
     });
   });
 
@@ -180,7 +180,7 @@ describe("clean-host", () => {
 
     expect(await clean()).toMatchObject({
       code: 0,
-      stderr: "192.168.1.12 was reinstalled: it has new host keys, and no node\n",
+      stderr: "192.168.1.12 was reinstalled: it has new host keys, and no Mesos\n",
     });
     expect(isRecorded()).toBe(false);
   });

@@ -52,7 +52,7 @@ node_settings() {
 # One change of a node at a time.
 node_lock() {
   exec 9>/run/cdktf-mesos-node.lock
-  flock --wait 900 9 || node_die "another change of this node has been running for 15 minutes"
+  flock --wait 900 9 || node_die "another change of this machine has been running for 15 minutes"
 }
 
 # Tries a command until it succeeds, for so many seconds: every second, and less often after a minute.
