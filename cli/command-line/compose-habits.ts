@@ -1,4 +1,4 @@
-/** Advice for the commands and options of Docker Compose that we lack. */
+/** Advice for the commands and options of Docker Compose that we lack, and for those that are gone. */
 import { COMMAND } from "../../client/terminal/print";
 
 const NPX = `npx ${COMMAND}`;
@@ -39,6 +39,7 @@ const OPTIONS: Readonly<Record<string, Advice>> = {
     ["--dry-run", `To see only the plan, run: ${NPX} diff`],
     ["-y --yes", "To skip the question, add --auto-approve."],
   ],
+  logs: [["--lines", "Write --tail instead."]],
   run: [
     ["-v --volume", `Pipe your data into the command, or copy it to a volume first with: ${NPX} cp`],
     ["-d --detach", "To run a command in the background, deploy it as a job."],

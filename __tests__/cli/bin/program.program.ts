@@ -77,6 +77,7 @@ describe("cdktf-mesos", () => {
     ["up -d", 2, "npx cdktf-mesos deploy\n"],
     ["deploy --scale=web=2", 1, "npx cdktf-mesos scale "],
     ["-f compose.yaml ps", 2, "main.ts"],
+    ["logs --lines 5", 2, "--tail"],
     ["statsu", 2, "Did you mean status?"],
     ["help statsu", 2, "Did you mean status?"],
     ["bakup", 2, "Did you mean backup?"],

@@ -117,7 +117,7 @@ export const command: Command = new Command("status")
     "after",
     clusterHelp(
       "all replicas are healthy, and no job has failed or is late",
-      "one is unhealthy or outdated, a job has failed or is late, a volume has\n     lost its data, a disk is full, or nothing runs",
+      "one is unhealthy, outdated or stopped, also on purpose; a job has failed\n     or is late; a volume has lost its data; a disk is full; or nothing runs",
     ),
   )
   .action(async (options: StatusOptions) => status(await cluster(), options));

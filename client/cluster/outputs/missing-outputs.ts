@@ -32,11 +32,11 @@ export function missingOutputs(project: string, stack: string, read: FailedRead)
     return new NotDeployed(
       `nothing of the stack ${stack} is deployed from ${JSON.stringify(project)}; ${fix}`,
     );
-  const why =
-    configuration === undefined ? notSynthesized(project) : status === 0 ? "no outputs" : reason(printed);
+  if (configuration !== undefined && status === 0)
+    return new NotDeployed(`the stack ${stack} is not deployed, or was destroyed; ${fix}`);
+  const why = configuration === undefined ? notSynthesized(project) : reason(printed);
   const message = `the stack ${stack} must be deployed in ${JSON.stringify(project)}, got ${JSON.stringify(why)}; ${fix}`;
-  const mayBeNew = configuration !== undefined && (status === 0 || lacksState);
-  return mayBeNew ? new NotDeployed(message) : new Error(message);
+  return lacksState ? new NotDeployed(message) : new Error(message);
 }
 
 /**

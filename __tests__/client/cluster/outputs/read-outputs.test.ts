@@ -43,7 +43,7 @@ describe("readOutputs", () => {
 
   it("warns of a deploy if the state may be elsewhere, and asks for one if it is here without outputs", () => {
     synthesize("../../../terraform.mesos.tfstate");
-    const got = `the stack mesos must be deployed in "${project}", got "no outputs"; `;
+    const got = "the stack mesos is not deployed, or was destroyed; ";
 
     expect(() => readOutputs(project, "mesos")).toThrow(/deployed from another folder.*otherwise deploy it/);
     writeFileSync(join(project, "terraform.mesos.tfstate"), "{}");
