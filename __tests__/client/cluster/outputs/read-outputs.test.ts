@@ -74,7 +74,7 @@ describe("readOutputs", () => {
 
     expect(() => readOutputs(project, "mesos")).toThrow(/go to that one, .* do not deploy, .* recover$/);
     writeFileSync(join(stack, "hosts.tfstate"), "{}");
-    expect(() => readOutputs(project, "mesos")).toThrow(/"; deploy it if it is new.* recover$/);
+    expect(() => readOutputs(project, "mesos")).toThrow(/destroyed; deploy it if it is new.* recover$/);
   });
 
   it("reads the state again if a running deploy has just emptied it", () => {
