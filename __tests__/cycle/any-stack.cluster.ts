@@ -54,7 +54,7 @@ describeTerraform("any stack, on a computer with an SSH server", () => {
 
     const { status, output, called } = run(folder, ["rehearse", "payments"]);
 
-    expect(output).toMatch(/^payment-1 +TASK_RUNNING/m);
+    expect(output).toMatch(/^payment-1 +running +\S+ +agent-\d /m);
     expect(output).toContain(NOTHING_LEFT);
     expect({ status, called }).toEqual({ status: 0, called: "listening\n" });
   });

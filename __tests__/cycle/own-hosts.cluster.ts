@@ -41,7 +41,8 @@ describeTerraform("a rehearsal of the template for own hosts, with only the prog
   }
 
   it("shows the services on the declared hosts, and its URL answers", async () => {
-    expect(kept.output).toMatch(/^database-1 +TASK_RUNNING .* 192\.0\.2\.12 +192\.0\.2\.11$/m);
+    expect(kept.output).toMatch(/^database-1 +running +\S+ +agent-1 /m);
+    expect(kept.output).toMatch(/^ +master-1 +ssh /m);
     expect(await (await fetch(kept.url)).text()).toContain("This is the task web-");
   });
 

@@ -1,6 +1,13 @@
 import { TASK_DOMAIN } from "../../lib/contracts/task-domain";
 import type { DeployedCluster } from "./deployed-cluster";
-import { allHosts, hostsByAddress, machineName, numberedNames, withMachineNames } from "./machine-names";
+import {
+  allHosts,
+  type ClusterMachines,
+  hostsByAddress,
+  machineName,
+  numberedNames,
+  withMachineNames,
+} from "./machine-names";
 import type { ReplicaStatus } from "./replicas";
 import { onEach, type RemoteRun } from "./ssh/run";
 
@@ -56,7 +63,7 @@ export async function findMachine(cluster: DeployedCluster, node: string): Promi
 
 /** The replicas with the names of their agents in place of the addresses, for people. JSON has the addresses. */
 export function withAgentNames(
-  cluster: DeployedCluster,
+  cluster: ClusterMachines,
   replicas: readonly ReplicaStatus[],
 ): ReplicaStatus[] {
   return replicas.map((replica) => ({

@@ -1,4 +1,5 @@
 import { howToDeploy, type KeptProject, sshCommand } from "../project/keep-instructions";
+import { nameInCluster } from "../project/machine-names";
 import { textTable } from "../../client/terminal/text";
 import type { RehearsedProject } from "./rehearsed-project";
 
@@ -25,9 +26,9 @@ export function howToReach(
   ];
 }
 
-function machines({ account }: RehearsedProject): (readonly string[])[] {
-  return [...account.machines(), ...account.existingMachines()].map(({ name, addresses: [address] }) => [
-    name,
-    address === undefined ? "(no public address)" : sshCommand(account, address),
+function machines({ account, project }: RehearsedProject): (readonly string[])[] {
+  return [...account.machines(), ...account.existingMachines()].map((machine) => [
+    nameInCluster(project, machine).name,
+    machine.addresses[0] === undefined ? "(no public address)" : sshCommand(account, machine.addresses[0]),
   ]);
 }

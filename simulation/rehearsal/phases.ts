@@ -8,13 +8,15 @@ import {
 } from "../project/narrated-run";
 import { destroyRuns, stacksToDestroy } from "../project/stacks-to-destroy";
 import type { Interrupt } from "../../client/terminal/interrupt";
-import { textTable } from "../../client/terminal/text";
+import { withAgentNames } from "../../client/cluster/nodes";
+import { newestDefinitions, replicaTable } from "../../client/cluster/replica-table";
+import { nameInCluster } from "../project/machine-names";
 import { howToReach } from "./keep-instructions";
 import type { MachineSummary } from "./index";
 import type { NamedFault } from "./rehearsal-faults";
 import type { RehearsalPhase, RehearsedService } from "./rehearsal-report";
 import type { RehearsedProject } from "./rehearsed-project";
-import { serviceStatus } from "./service-status";
+import { type Launched, queryLaunchers, serviceStatus } from "./service-status";
 import { routerAdvice } from "./router/advice";
 import { PublishedPorts } from "./router/published-ports";
 import { openFront } from "./front";
@@ -109,8 +111,7 @@ export class Play {
       printFailure(run, this.options.print);
       return false;
     }
-    await this.look();
-    this.printServices();
+    this.printReplicas(await this.look());
     const { account } = this.project;
     const ofRouters = account
       .routers()
@@ -244,28 +245,24 @@ export class Play {
     return run;
   }
 
-  private async look(): Promise<void> {
+  private async look(): Promise<Launched[]> {
     const { account } = this.project;
     this.machines = account.machines();
-    this.services = (await serviceStatus(account)).map((service) => ({
+    const launched = await queryLaunchers(account);
+    this.services = (await serviceStatus(account, launched)).map((service) => ({
       ...service,
       secondsToRunning: this.secondsToRunning.get(service.service),
     }));
+    return launched;
   }
 
-  private printServices(): void {
-    const rows = this.services.map(({ service, state, secondsToRunning, unit, agent, launcher }) => [
-      service,
-      state,
-      secondsToRunning === undefined ? "" : `${secondsToRunning.toFixed(1)} s`,
-      unit,
-      agent,
-      launcher,
-    ]);
-    this.options.print("");
-    textTable(["service", "state", "after", "unit", "runs on", "launched by"], rows).forEach(
-      this.options.print,
-    );
+  /** Prints the table of `status`. */
+  private printReplicas(launched: readonly Launched[]): void {
+    const named = launched.flatMap(({ master, replicas }) => {
+      const { cluster } = nameInCluster(this.project.project, master);
+      return cluster ? withAgentNames(cluster, replicas) : replicas;
+    });
+    for (const line of ["", ...replicaTable(newestDefinitions(named))]) this.options.print(line);
   }
 
   /** Output of the units on all machines. */

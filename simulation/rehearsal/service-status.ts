@@ -1,7 +1,8 @@
 import { LAUNCHER_DIRECTORY } from "../../client/cluster/launcher/entry-point";
-import type { Rehearsal } from "./index";
+import { replicaName, type ReplicaStatus } from "../../client/cluster/replicas";
+import type { MachineSummary, Rehearsal } from "./index";
 
-/** State of one replica of a service, from the machine that looks after it. */
+/** One replica in the fields of `rehearse --json`, which calls machines on AWS by their tags. */
 export interface ServiceStatus {
   /** Name of the replica. */
   readonly service: string;
@@ -15,43 +16,44 @@ export interface ServiceStatus {
   readonly agent: string;
 }
 
+/** The replicas that the launcher of one machine looks after. */
+export interface Launched {
+  readonly master: MachineSummary;
+  readonly replicas: readonly ReplicaStatus[];
+}
+
 const STATUS = `status=${LAUNCHER_DIRECTORY}/bin/status; [ ! -x "$status" ] || "$status"`;
 
-/** The parts of the launcher's `status` output that are read here. */
-interface TaskStatus {
-  readonly task: string;
-  readonly state: string;
-  readonly unit: string;
-  readonly is_standby?: true;
-  readonly launcher_down?: true;
-  /** Where it runs according to Mesos, with one entry for each framework that runs it. */
-  readonly mesos: readonly { readonly task: string; readonly agent: string; readonly state: string }[];
+/** Asks every machine without SSH, so this also works after a deploy that has failed before it wrote any output. */
+export function queryLaunchers(rehearsal: Rehearsal): Promise<Launched[]> {
+  return Promise.all(
+    [...rehearsal.machines(), ...rehearsal.existingMachines()].map(async (master) => {
+      const result = await rehearsal.machine(master.id)?.run(["/bin/bash", "-c", STATUS]);
+      const all = JSON.parse(result?.stdout || "[]") as ReplicaStatus[];
+      return { master, replicas: all.filter((replica) => !replica.is_standby) };
+    }),
+  );
 }
 
 /** The state of each replica, from the machine that looks after it. */
-export async function serviceStatus(rehearsal: Rehearsal): Promise<ServiceStatus[]> {
-  const all = [...rehearsal.machines(), ...rehearsal.existingMachines()];
-  const machines = all.map(({ id, name }) => ({ name, machine: rehearsal.machine(id) }));
-  const names = new Map(machines.map(({ name, machine }) => [machine?.address, name]));
-  const perMachine = await Promise.all(
-    machines.map(async ({ name, machine }) => {
-      const result = await machine?.run(["/bin/bash", "-c", STATUS]);
-      const tasks = JSON.parse(result?.stdout || "[]") as TaskStatus[];
-      return tasks
-        .filter((status) => !status.is_standby)
-        .map((status) => ({
-          service: status.task.replace(/-\d{14}$/, ""),
-          state: stateOf(status),
-          unit: status.launcher_down ? "inactive" : status.unit,
-          launcher: name,
-          agent: status.mesos.map(({ agent }) => names.get(agent) ?? agent).join(", "),
-        }));
-    }),
+export async function serviceStatus(
+  rehearsal: Rehearsal,
+  launched?: readonly Launched[],
+): Promise<ServiceStatus[]> {
+  launched ??= await queryLaunchers(rehearsal);
+  const names = new Map(launched.map(({ master }) => [rehearsal.machine(master.id)?.address, master.name]));
+  return launched.flatMap(({ master, replicas }) =>
+    replicas.map((replica) => ({
+      service: replicaName(replica),
+      state: stateOf(replica),
+      unit: replica.launcher_down ? "inactive" : replica.unit,
+      launcher: master.name,
+      agent: replica.mesos.map(({ agent }) => names.get(agent) ?? agent).join(", "),
+    })),
   );
-  return perMachine.flat();
 }
 
 /** Mesos comes first: a launcher has no record of what happened to a task while another master led. */
-function stateOf({ task, state, mesos }: TaskStatus): string {
+function stateOf({ task, state, mesos }: ReplicaStatus): string {
   return (mesos.find((one) => one.task === task) ?? mesos[0])?.state ?? (state || "-");
 }

@@ -5,7 +5,16 @@ import { eventOutput } from "../../../machines/protocol/provisioner-events";
 const MODULES = join(__dirname, "../../../node_modules");
 
 /** What the launcher's `status` prints of a service that runs. */
-const STATUS = [{ task: "web", state: "TASK_RUNNING", unit: "active", decision: "go", mesos: [] }];
+const STATUS = [
+  {
+    task: "web",
+    state: "TASK_RUNNING",
+    unit: "active",
+    restarts: 0,
+    image: "web:1",
+    mesos: [{ state: "TASK_RUNNING", healthy: true, agent: "10.0.1.9" }],
+  },
+];
 
 /** An app with one machine and, on it, one service as the launcher would report it; it runs without a type check. */
 const APP = `
