@@ -10,6 +10,8 @@ export interface MesosHost {
    * With a name, `host` may change while the node stays. For a host that had no name so far, take its old address. Hosts that
    * share an address need names. Host keys are recorded by the name, so it must be unique among all your clusters.
    *
+   * A machine that `MesosCluster` creates has the name by which commands call it, such as `master-1` or `agent-big-2`.
+   *
    * @default - `host`
    */
   readonly name?: string;
@@ -40,9 +42,22 @@ export interface MesosHost {
   readonly privateKeyFile?: string;
 }
 
+/** A symbol, so that it survives copies of the object, and is no property that a program can set. */
+const NAME_ON_AWS = Symbol("name on AWS");
+
+/** A machine that `MesosCluster` creates. Its name is only for programs to read: states and records know it by its instance id. */
+export function awsHost(name: string, host: string, instanceId: string): MesosHost {
+  return { name, host, instanceId, ...{ [NAME_ON_AWS]: name } };
+}
+
+/** The name that the program has given a machine. */
+export function givenName(machine: MesosHost & { readonly [NAME_ON_AWS]?: string }): string | undefined {
+  return machine.name === machine[NAME_ON_AWS] ? undefined : machine.name;
+}
+
 /** Name of a machine, which stays when its address changes. */
-export function machineName({ host, name = host }: MesosHost): string {
-  return name;
+export function machineName(machine: MesosHost): string {
+  return givenName(machine) ?? machine.host;
 }
 
 /** Id of a machine, which changes when it is replaced. */
@@ -51,13 +66,14 @@ export function instanceIdOf(machine: MesosHost): string {
 }
 
 /** Whether a machine has a name, port, user or key of its own. */
-export function hasOwnLogin({ name, port, user, privateKeyFile }: MesosHost): boolean {
-  return [name, port, user, privateKeyFile].some((value) => value !== undefined);
+export function hasOwnLogin(machine: MesosHost): boolean {
+  const { port, user, privateKeyFile } = machine;
+  return [givenName(machine), port, user, privateKeyFile].some((value) => value !== undefined);
 }
 
 /** A machine in the outputs. */
 export function machineOutput(machine: MesosHost): MachineOutput {
-  const { host, name, port, user, privateKeyFile } = machine;
+  const [{ host, port, user, privateKeyFile }, name] = [machine, givenName(machine)];
   return { host, instance_id: instanceIdOf(machine), name, port, user, key_file: privateKeyFile };
 }
 

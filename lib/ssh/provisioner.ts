@@ -4,7 +4,7 @@ import type { DeclaredAccess, MachineAccess } from "../contracts/provisioner-acc
 import { type JsonTemplate, provisionerEnvironment } from "../contracts/provisioner-format";
 import type { ProvisionerInputs, ProvisionerName } from "../contracts/provisioner-inputs";
 import { provisionerProgram } from "./provisioner-files";
-import { type MesosHost, recordName } from "./mesos-host";
+import { givenName, type MesosHost, recordName } from "./mesos-host";
 import type { ResolvedSshAccess } from "./ssh-access";
 
 /** Terraform is the parent of the shell. The user's options for Node are meant for other programs, and certificates double its start time. */
@@ -48,8 +48,8 @@ export function provisionerAccess(ssh: ResolvedSshAccess, machines: readonly Mes
 
 /** One machine of that input. */
 export function machineAccess(machine: MesosHost): MachineAccess {
-  const { host, name, user, port, privateKeyFile: keyFile } = machine;
-  const record = recordName(machine);
+  const { host, user, port, privateKeyFile: keyFile } = machine;
+  const [name, record] = [givenName(machine), recordName(machine)];
   return { host, record, name, user, port: port === undefined ? undefined : numberText(port), keyFile };
 }
 

@@ -276,7 +276,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
    * `SockShop` uses, unless a task with this `agentGroup` takes it.
    *
    * @param groupName at most 20 letters and digits that begin with a letter, like `Burst`; also the id of a construct
-   * @returns name of the auto scaling group, for scaling policies and schedules
+   * @returns name of the auto scaling group, for scaling policies and schedules. `agentGroup` of a task takes it, as it takes `groupName`
    * @throws ValidationError when a property is not valid, or the cluster has tasks already
    */
   public addScalingGroup(groupName: string, props: ScalingGroupProps): string {
@@ -441,10 +441,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
       volumeAgents: this.#volumes.agents,
       machines: {
         agents: this.agents,
-        nameInGroup: (index) => {
-          const { cloudAgents, members } = this._nodes;
-          return cloudAgents[index]?.group && `agent-${members[index]?.key.toLowerCase()}`;
-        },
+        nameInGroup: (index) => this._nodes.cloudAgents[index]?.group && this.agents[index]?.name,
         addresses: () => [...this.masterAddresses, ...this.agentAddresses],
         outdated: this.outdatedMachines,
         rebootHours,
