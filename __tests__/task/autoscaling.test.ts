@@ -1,9 +1,10 @@
+import { AutoscalingPolicy } from "@cdktf/provider-aws/lib/autoscaling-policy";
 import { Testing, type TerraformStack } from "cdktf";
 import { Monitoring, MesosTask, type MesosTaskProps, SockShop, Volume } from "../../lib";
 import { TaskRegistry } from "../../lib/deployment/task-registry";
 import { renderServiceSpec } from "../../lib/task/definition/render-spec";
 import { shopOn } from "../support/shop-volumes";
-import { importedCluster, testCluster, testStack } from "../support/stacks";
+import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 import { synthesized } from "../cli/deploy/summary/plans";
 
 const autoscaling = { maxReplicas: 3, targetCpuPercent: 70 };
@@ -61,6 +62,60 @@ test("the check of capacity counts the maximum", () => {
   };
 
   expect(() => textOf(declare)).toThrow(/got 51 cpus of tasks.*counts with its 'maxReplicas'/);
+});
+
+describe("on a scaling group of up to 10 agents with 2 cpus", () => {
+  function onGroup(minCount: number, props: Partial<MesosTaskProps> = {}, maxReplicas = 20) {
+    const stack = testStack();
+    const cluster = testCluster(stack, { agentCount: 2 });
+    const name = cluster.addScalingGroup("Burst", { agentType: "m7i.large", minCount, maxCount: 10 });
+    web(
+      stack,
+      { cpus: 0.5, autoscaling: { ...autoscaling, minReplicas: 2, maxReplicas }, ...props },
+      cluster,
+    );
+    return { stack, cluster, name, synth: () => Testing.synth(stack, true) };
+  }
+
+  test("the most replicas may need the most agents", () => {
+    expect(onGroup(0).synth).not.toThrow();
+    expect(onGroup(1, { agentGroup: "Burst" }).synth).not.toThrow();
+    expect(onGroup(1, { agentGroup: "Burst" }, 40).synth).toThrow(
+      /got 20.5 cpus .* for 20 cpus of 10 agents of the group "Burst".*'maxReplicas'.*'maxCount'/,
+    );
+  });
+
+  test("the fewest replicas must fit on the fewest agents", () => {
+    expect(onGroup(0, { agentGroup: "Burst" }).synth).toThrow(
+      /got 1.5 cpus .* of 0 agents.*'minReplicas'.*'minCount', because waiting replicas do not make it grow/,
+    );
+    expect(onGroup(1, { agentGroup: "Burst", spread: true }, 10).synth).toThrow(
+      "'autoscaling.minReplicas' must be at most 1",
+    );
+  });
+
+  test("a warning says what makes the group grow, if the replicas need that and nothing does it", () => {
+    const { stack, name } = onGroup(0);
+    new AutoscalingPolicy(stack, "Grow", { name: "grow", autoscalingGroupName: name });
+
+    expect(warningsOf(onGroup(0).stack).join()).toContain("add an AutoscalingPolicy");
+    expect([stack, onGroup(0, {}, 3).stack].flatMap(warningsOf).join()).not.toMatch(/autoscaling|place them/);
+  });
+
+  test("a scaling policy waits for the group", () => {
+    const { stack, name, synth } = onGroup(0);
+    new AutoscalingPolicy(stack, "Grow", { name: "grow", autoscalingGroupName: name });
+
+    expect(JSON.parse(synth()).resource.aws_autoscaling_policy.Grow.depends_on).toEqual([
+      expect.stringMatching(/^aws_autoscaling_group\./),
+    ]);
+  });
+
+  test("agentGroup takes the name that addScalingGroup returns", () => {
+    const { cluster } = onGroup(1, { agentGroup: onGroup(1).name });
+
+    expect(TaskRegistry.of(cluster).specs).toMatchObject([{ agentGroup: "Burst" }]);
+  });
 });
 
 test("services of the shop scale by load, unless they keep data", () => {

@@ -1,7 +1,8 @@
+import { TerraformResource } from "cdktf";
 import type { IConstruct } from "constructs";
 import { PropertyError } from "../errors";
 import type { AgentPool } from "../task/placement/agent-pool";
-import { capacityProblems, tooLarge } from "../task/placement/capacity";
+import { capacityProblems, growthWarning, tooLarge } from "../task/placement/capacity";
 import type { Demand } from "../task/placement/demand";
 import { masterLoadWarning } from "../task/placement/master-load";
 import { listenedPorts } from "../task/properties/published-port";
@@ -96,7 +97,20 @@ export class DeclaredTasks {
 
   private warnings(): (string | undefined)[] {
     const tasks = this.specs.reduce((sum, { replicas }) => sum + replicas, this.jobs.length);
-    return [masterLoadWarning(tasks, this.masterType), unplacedWarning(this.agents, this.demands())];
+    const growth = growthWarning(this.agents, this.demands());
+    return [
+      masterLoadWarning(tasks, this.masterType),
+      unplacedWarning(this.agents, this.demands()),
+      growth && !this.mayHaveScalingPolicy ? growth : undefined,
+    ];
+  }
+
+  /** That of an imported cluster may be in another project. */
+  private get mayHaveScalingPolicy(): boolean {
+    const isPolicy = (one: IConstruct) =>
+      TerraformResource.isTerraformResource(one) &&
+      /^aws_autoscaling_(?:policy|schedule)$/.test(one.terraformResourceType);
+    return this.agents.members === undefined || this.cluster.node.root.node.findAll().some(isPolicy);
   }
 
   private demands(tasks = this.tasks): Demand[] {

@@ -5,6 +5,7 @@ import type { Machine } from "../../machine/machine";
 import { terraformLiteral } from "../../private/terraform-literal";
 import { mesosResources } from "../../task/placement/agent-offers";
 import type { AgentMember } from "../../task/placement/agent-pool";
+import { scalingGroupName } from "../../task/placement/groups";
 import { loginsHash } from "../common/registry-auth";
 import { agentTypeRefusal, refusalOfMasters } from "../live-cluster-rules/type-refusal";
 import { leanAgentArchive } from "../../machine/setup/machine-files";
@@ -147,7 +148,7 @@ export class Nodes {
     // AWS may start even a single machine in any of the subnets.
     this.props.types.checkAgents({ ...kind, count: Infinity }, id);
     const part = `agent-${id.toLowerCase()}`;
-    const [groupName, secretName] = [`${clusterName}-${part}`, `${clusterName}/${part}`];
+    const [groupName, secretName] = [scalingGroupName(clusterName, id), `${clusterName}/${part}`];
     const settings = () => ({
       ...this.agentSettings(offer()),
       SCALING_GROUP: groupName,

@@ -8,12 +8,15 @@ import {
   type ITerraformDependable,
   Op,
   TerraformLocal,
+  type TerraformResource,
   type TerraformResourceLifecycle,
   Token,
 } from "cdktf";
 import { Construct } from "constructs";
 import { ARTIFACT_LOCK_CHARACTERS } from "../../contracts/artifact-lock";
 import { sha256 } from "../../contracts/hash";
+import { waitFor } from "../../deployment/preparations";
+import { atSynth } from "../../private/synth-output";
 import { tags } from "../../private/tags";
 import { tagScaledMachines } from "./default-tags";
 import { archiveParts, fetcherArchive, SECRET_CHARACTERS } from "./group-files";
@@ -148,7 +151,7 @@ export class ScalingGroup extends Construct {
 
   private createGroup(template: AwsLaunchTemplate, dependsOn: ITerraformDependable[]): void {
     const { config } = this;
-    new AwsAutoscalingGroup(this, "Resource", {
+    const group = new AwsAutoscalingGroup(this, "Resource", {
       name: config.groupName,
       minSize: config.minCount,
       maxSize: config.maxCount,
@@ -166,6 +169,13 @@ export class ScalingGroup extends Construct {
       ],
       tag: Object.entries(this.tags).map(([key, value]) => ({ key, value, propagateAtLaunch: false })),
       dependsOn,
+    });
+    // The name is a literal, so Terraform could create a program's scaling policy before the group.
+    atSynth(this, () => {
+      for (const one of group.cdktfStack.node.findAll() as (TerraformResource & {
+        autoscalingGroupNameInput?: string;
+      })[])
+        if (one.autoscalingGroupNameInput === config.groupName) waitFor(one, group);
     });
   }
 }

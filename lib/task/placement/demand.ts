@@ -12,8 +12,9 @@ export interface Demand {
   readonly path: string;
   /** Number of replicas that run. */
   readonly replicas: number;
-  /** Present if it scales by load. `replicas` is the maximum then. */
-  readonly autoscaling?: object;
+  /** Present if it scales by load. `replicas` is the maximum then, unless `isLeast` is set. */
+  readonly autoscaling?: { readonly minReplicas?: number };
+  readonly isLeast?: boolean;
   /** Whether an update starts a new replica before it ends an old one. */
   readonly startsFirst: boolean;
   /** The agent with its volumes, if it has any. */
@@ -38,7 +39,7 @@ export const DIMENSIONS = [
   { property: "memoryMiB", unit: "MiB" },
 ] as const;
 
-/** The property that sets the greatest number of replicas, for messages. */
-export function replicasProperty({ autoscaling }: Pick<Demand, "autoscaling">): string {
-  return autoscaling ? "autoscaling.maxReplicas" : "replicas";
+/** The property that sets its `replicas`, for messages. */
+export function replicasProperty({ autoscaling, isLeast }: Pick<Demand, "autoscaling" | "isLeast">): string {
+  return autoscaling ? `autoscaling.${isLeast ? "min" : "max"}Replicas` : "replicas";
 }

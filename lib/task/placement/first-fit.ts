@@ -1,18 +1,21 @@
 import { type AgentKind, type AgentPool, kindsOf } from "./agent-pool";
 import { type Demand, thousandths } from "./demand";
-import { capacityProblems } from "./capacity";
+import { capacityProblems, extremesOf } from "./capacity";
 import { plural } from "../../contracts/plural";
 
 /** A warning if the tasks fit on the agents in total, but not when they are placed one by one. */
 export function unplacedWarning(agents: AgentPool, demands: readonly Demand[]): string | undefined {
   if (capacityProblems("", agents, demands).length > 0) return undefined;
-  const unplaced = firstUnplaced(agents, demands);
-  if (unplaced === undefined) return undefined;
-  return (
-    `in total, the tasks fit on ${kindsOf(agents).map(kindText).join(" and ")}, but no way was ` +
-    `found to place them all: no agent has capacity left for ${JSON.stringify(unplaced.taskName)}, which may wait for an ` +
-    "offer forever; use smaller tasks, or more or larger agents"
-  );
+  for (const extreme of extremesOf(agents, demands)) {
+    const unplaced = firstUnplaced(extreme.agents, extreme.demands);
+    if (unplaced === undefined) continue;
+    return (
+      `in total, the tasks fit on ${kindsOf(extreme.agents).map(kindText).join(" and ")}, but no way was ` +
+      `found to place them all: no agent has capacity left for ${JSON.stringify(unplaced.taskName)}, which may wait for an ` +
+      "offer forever; use smaller tasks, or more or larger agents"
+    );
+  }
+  return undefined;
 }
 
 /**

@@ -17,6 +17,20 @@ export function validateGroupName(scope: Construct, property: string, name: stri
   );
 }
 
+/** The name that AWS has for a group that it scales. */
+export function scalingGroupName(clusterName: string, group: string): string {
+  return `${clusterName}-agent-${group.toLowerCase()}`;
+}
+
+/** The group that a task names, by the group's own name or by its `scalingGroupName`. */
+export function groupNamed(
+  clusterName: string,
+  { groups = [] }: AgentPool,
+  name?: string,
+): string | undefined {
+  return groups.find(({ group = "" }) => scalingGroupName(clusterName, group) === name)?.group ?? name;
+}
+
 /** The agents that may run a task. */
 export function suitable(agents: AgentPool, { agentGroup }: Demand): readonly AgentKind[] {
   const kinds = kindsOf(agents);

@@ -131,7 +131,7 @@ export interface ContainerOptions
    */
   readonly killGraceSec?: number;
   /**
-   * Group of agents that runs the task: a name given to `MesosCluster.addAgentGroup`.
+   * Group of agents that runs the task: a name given to `MesosCluster.addAgentGroup` or `addScalingGroup`, or the one that the latter returns.
    *
    * @default - any agent
    */

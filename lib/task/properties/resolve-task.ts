@@ -22,6 +22,7 @@ import {
   type WithContainer,
 } from "./task-rules";
 import { validateVolumeUse } from "./task-volume";
+import { groupNamed } from "../placement/groups";
 import { validateVolumeAgent } from "../placement/volume-agents";
 import { withUploads } from "../volumes/uploads/upload-users";
 import { shown, validateKnownList } from "../../private/value-checks";
@@ -48,7 +49,12 @@ export function resolveTask(
   validateStack(scope, props);
   validateOneCommand(scope, props);
   validateOneOrigin(scope, props);
-  const checked = withDefaults({ ...props, image: props.cluster._registry.imageName(scope, props.image) });
+  const agentGroup = groupNamed(props.cluster.clusterName, props.cluster._registry.agents, props.agentGroup);
+  const checked = withDefaults({
+    ...props,
+    agentGroup,
+    image: props.cluster._registry.imageName(scope, props.image),
+  });
   for (const [name, { check }] of RULES) if (checked[name] !== undefined) check?.(scope, name, checked[name]);
   if (checked.isPlainMesos) validatePlainMesosUse(scope, checked);
   validateAutoscalingUse(scope, props);

@@ -12,7 +12,7 @@ export interface TaskAutoscaling {
    * @default 1
    */
   readonly minReplicas?: number;
-  /** Greatest number of replicas, at most 1000. The agents must have capacity for so many. */
+  /** Greatest number of replicas, at most 1000. The agents must have capacity for so many, once each scaling group has its `maxCount`. */
   readonly maxReplicas: number;
   /**
    * Processor use of the average replica, in percent of its `cpus`, from 1 to 10,000. It may be above 100, as a task can use idle CPUs.
@@ -92,6 +92,12 @@ export function validateAutoscalingUse(scope: Construct, { autoscaling, replicas
 }
 
 /** The number of replicas that always run. With `autoscaling`, the `replicas` of a complete task is the maximum. */
-export function leastReplicas({ autoscaling, replicas }: Scaled): number {
+export function leastReplicas({
+  autoscaling,
+  replicas,
+}: {
+  readonly autoscaling?: Partial<TaskAutoscaling>;
+  readonly replicas?: number;
+}): number {
   return (autoscaling ? autoscaling.minReplicas : replicas) ?? 1;
 }
