@@ -4,6 +4,7 @@ import { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { checkedText } from "../private/checked-props";
 import { dropCircularWaits } from "../private/circular-waits";
+import { refuseRepeated } from "../private/declared-blocks";
 import { validateKind } from "../private/property-kinds";
 import { invalid, known, validateForm, validateWholeNumber } from "../private/value-checks";
 import type { IMesosCluster } from "../task/i-mesos-cluster";
@@ -43,6 +44,7 @@ export function allowTo(
     throw invalid(scope, "cluster", "have a known security group for allowTo", registry.clusterName, fix);
   }
   const securityGroupId = groupOf(scope, target);
+  refuseRepeated(scope, "target", securityGroupId, "id");
   const port = givenPort ?? (typeof target === "string" ? undefined : portOf(target as unknown as Target));
   if (port === undefined) throw new ValidationError(scope, `'port' must be given, got nothing; ${FIX}`);
   validateKind(scope, "port", port, { kind: "number" });

@@ -11,6 +11,7 @@ import {
 import type { IConstruct } from "constructs";
 import { ValidationError } from "../errors";
 import { shellWord } from "../contracts/shell-word";
+import { inlineRuleProblems } from "./inline-rules";
 import { known } from "./value-checks";
 
 /** The source of a construct's provider. */
@@ -105,6 +106,11 @@ function check(choice: Choice): string[] {
   return [
     ...(elements.every(hasProvider) ? [] : impliedProvider(deciding.scope, choice.scope)),
     ...(chain.some(({ given }) => given) ? mismatch(deciding) : []),
+    // All our AWS resources come by here, so none needs a check of its own.
+    ...inlineRuleProblems(
+      choice.scope,
+      elements.filter((one) => choiceOf(one) === choice),
+    ),
   ];
 }
 
