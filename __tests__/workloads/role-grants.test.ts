@@ -1,14 +1,25 @@
 import { DataAwsS3Bucket } from "@cdktf/provider-aws/lib/data-aws-s3-bucket";
 import { DynamodbTable } from "@cdktf/provider-aws/lib/dynamodb-table";
+import { IamRolePolicy } from "@cdktf/provider-aws/lib/iam-role-policy";
 import { KmsKey } from "@cdktf/provider-aws/lib/kms-key";
 import { S3Bucket } from "@cdktf/provider-aws/lib/s3-bucket";
 import { SecretsmanagerSecret } from "@cdktf/provider-aws/lib/secretsmanager-secret";
 import { SqsQueue } from "@cdktf/provider-aws/lib/sqs-queue";
-import { DefaultTokenResolver, StringConcat, type TerraformStack, Tokenization } from "cdktf";
+import {
+  DefaultTokenResolver,
+  propertyAccess,
+  StringConcat,
+  TerraformIterator,
+  type TerraformStack,
+  TerraformVariable,
+  Testing,
+  Token,
+  Tokenization,
+} from "cdktf";
 
-import { TaskRole, type TaskRoleStatement } from "../../lib";
+import { StatementEffect, TaskRole, type TaskRoleStatement } from "../../lib";
 import { importedCluster, testStack, warningsOf } from "../support/stacks";
-import { allResources } from "../support/template";
+import { allResources, type Block, resourcesOf } from "../support/template";
 
 const KEY = "arn:aws:kms:eu-west-1:123456789012:key/1234";
 
@@ -124,4 +135,101 @@ it("a grant reaches the role's policy, and refuses another kind of resource with
   expect(allResources(stack).find(({ id }) => id.startsWith("Role_Policy"))?.block.policy).toMatch(
     /aws_s3_bucket\.Files\.arn.*\/home\/.*aws:userid.*\/\*/,
   );
+});
+
+describe("a resource with several instances", () => {
+  const forEach = TerraformIterator.fromList(["a", "b"]);
+
+  it.each<[string, (role: TaskRole, stack: TerraformStack) => void]>([
+    ["forEach", (role, stack) => role.grantRead(new S3Bucket(stack, "Many", { forEach }))],
+    [
+      "count, by its attribute",
+      (role, stack) => role.grantSendMessages(new SqsQueue(stack, "Many", { count: 2 }).arn),
+    ],
+    [
+      "count after the grant",
+      (role, stack) => {
+        const bucket = new S3Bucket(stack, "Many");
+        role.grantRead(bucket);
+        bucket.count = 1;
+      },
+    ],
+  ])("is refused with %s", (_, grant) => {
+    const { stack, role } = declare();
+    grant(role, stack);
+
+    expect(() => Testing.synth(stack, true)).toThrow(/must be one instance, got test\/Many.*propertyAccess/);
+  });
+
+  it("is granted as the error says, without a key that depends on the instance", () => {
+    const { stack, role } = declare();
+    const serverSideEncryption = { enabled: true, kmsKeyArn: Token.asString(forEach.value) };
+    const tables = new DynamodbTable(stack, "Many", { name: "t", forEach, serverSideEncryption });
+    role.grantWriteData(Token.asString(propertyAccess(tables.fqn, ["a", "arn"])));
+    Testing.synth(stack, true);
+
+    expect(policyOf(stack).policy).toContain("aws_dynamodb_table.Many.a.arn");
+    expect(policyOf(stack).policy).not.toContain("each.");
+    expect(warningsOf(stack).join()).toContain("give the grant the option 'keyArn'");
+  });
+});
+
+function policyOf(stack: TerraformStack): Block {
+  return resourcesOf(stack, IamRolePolicy)[0];
+}
+
+describe("the size of a policy", () => {
+  const names = (count: number) => Array.from({ length: count }, (_, index) => `shop-orders-${index}`);
+  const arnOf = (name: string) => `arn:aws:dynamodb:eu-west-1:123456789012:table/${name}`;
+
+  it("stays within IAM's limit for 70 tables", () => {
+    const { stack, role } = declare();
+    for (const name of names(70)) role.grantReadWriteData(arnOf(name));
+    Testing.synth(stack, true);
+    const { policy } = policyOf(stack);
+
+    expect(policy.length).toBeLessThanOrEqual(10_240);
+    expect(JSON.parse(policy).Statement).toMatchObject([
+      { Resource: names(70).flatMap((name) => [arnOf(name), `${arnOf(name)}/index/*`]) },
+    ]);
+  });
+
+  it("shrinks by no merge that changes a right", () => {
+    const { stack, role } = declare();
+    const [a, b] = ["arn:aws:s3:::a", "arn:aws:s3:::b"];
+    const when = (name: string) => ({
+      Bool: { "aws:SecureTransport": new TerraformVariable(stack, name, {}).value },
+    });
+    const statements: TaskRoleStatement[] = [
+      { actions: ["s3:GetObject"], resources: [a] },
+      { actions: ["s3:PutObject"], resources: [b] },
+      { actions: ["s3:GetObject"], resources: [b], effect: StatementEffect.DENY },
+      { actions: ["s3:GetObject"], resources: [b], sid: "Named" },
+      { actions: ["s3:GetObject"], resources: [a], conditions: when("one") },
+      { actions: ["s3:GetObject"], resources: [b], conditions: when("other") },
+      { actions: ["s3:GetObject"], notResources: [a] },
+      { actions: ["s3:GetObject"], notResources: [b] },
+      { notActions: ["s3:GetObject"], resources: [a] },
+      { notActions: ["s3:PutObject"], resources: [a] },
+    ];
+    for (const statement of statements) role.addToPolicy(statement);
+    role.addToPolicy({ actions: ["s3:DeleteObject"], resources: [a] });
+
+    expect(policyOf(stack).policy.match(/"Effect"/g)).toHaveLength(statements.length);
+    expect(policyOf(stack).policy).toContain(
+      `"Action":["s3:GetObject","s3:DeleteObject"],"Resource":["${a}"]`,
+    );
+  });
+
+  it.each<[string, (stack: TerraformStack, name: string) => string | DynamodbTable]>([
+    ["ARNs", (_, name) => arnOf(name)],
+    ["resources", (stack, name) => new DynamodbTable(stack, name, { name })],
+  ])("is refused at synth for too many %s", (_, table) => {
+    const { stack, role } = declare();
+    for (const name of names(80)) role.grantReadData(table(stack, name));
+
+    expect(() => Testing.synth(stack, true)).toThrow(
+      "test/Role: the role's statements must have at most 10240 characters, which is IAM's limit, got at least 10",
+    );
+  });
 });

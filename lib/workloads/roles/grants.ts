@@ -4,13 +4,21 @@
  *
  * @see https://github.com/aws/aws-cdk/tree/main/packages/aws-cdk-lib `perms.ts` of aws-s3 and aws-dynamodb, and `queue-base.ts` of aws-sqs
  */
-import { Annotations, type ITerraformDependable, TerraformDataSource, TerraformResource, Token } from "cdktf";
+import { Annotations, type ITerraformDependable, Token } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { validateKind } from "../../private/property-kinds";
-import { elementOf, soleReference } from "../../private/references";
+import {
+  argumentsOf,
+  blockOf,
+  type DeclaredBlock,
+  isBlock,
+  isRepeated,
+  refuseRepeated,
+} from "../../private/declared-blocks";
+import { soleReference } from "../../private/references";
 import { checkedProps, checkedText } from "../../private/checked-props";
-import { validateForm } from "../../private/value-checks";
+import { known, validateForm } from "../../private/value-checks";
 import type { TaskRoleStatement } from "./policy-statement";
 
 /** Options for the `grant…` methods of `TaskRole`. */
@@ -126,6 +134,7 @@ export function grantStatements(scope: Construct, grant: Grant): TaskRoleStateme
   validateKind(scope, "keyArn", options.keyArn, { kind: "text" });
   validateForm(scope, "keyArn", options.keyArn, KEY_ARN, "the ARN of a KMS key");
   const arn = arnOf(scope, kind, target);
+  refuseRepeated(scope, kind, target, "arn");
   const actions = [...new Set(uses.flatMap((use) => use.actions))].map((action) => `${service}:${action}`);
   const indexes = uses.includes(ACCESS.readData) ? [`${arn}/index/*`] : [];
   const onlyDeletes = uses.every((use) => use === ACCESS.deleteObjects);
@@ -192,11 +201,14 @@ function keyOf(scope: Construct, target: Grant["target"]): string | undefined {
   const key =
     inputs.kmsMasterKeyIdInput ?? inputs.kmsKeyIdInput ?? inputs.serverSideEncryptionInput?.kmsKeyArn;
   if (!key || key.includes("alias/aws/") || key.startsWith("aws/")) return undefined;
-  const block = blockOf(key);
+  const found = blockOf(key);
+  const block = found && !isRepeated(found) ? found : undefined;
   if (block?.terraformResourceType === "aws_kms_key") return attributeOf(block, "arn");
   if (block?.terraformResourceType === "aws_kms_alias") return attributeOf(block, "target_key_arn");
-  // DynamoDB takes only an ARN.
-  if (KEY_ARN.test(key) || (Token.isUnresolved(key) && inputs.serverSideEncryptionInput)) return key;
+  // DynamoDB takes only an ARN. That of a repeated table may depend on `each` or `count`, which the policy does not have.
+  const isArn =
+    Token.isUnresolved(key) && inputs.serverSideEncryptionInput && !isRepeated(inputs as DeclaredBlock);
+  if (KEY_ARN.test(key) || isArn) return key;
   Annotations.of(scope).addWarning(
     `the role may not use the KMS key of ${(inputs as Construct).node.path}, whose ARN is unknown; give the grant the option 'keyArn'`,
   );
@@ -204,19 +216,17 @@ function keyOf(scope: Construct, target: Grant["target"]): string | undefined {
 }
 
 /** Each call of cdktf makes another token, with which a repeated grant would look new. */
-function attributeOf(block: TerraformResource | TerraformDataSource, name: "arn" | "target_key_arn"): string {
+function attributeOf(block: DeclaredBlock, name: "arn" | "target_key_arn"): string {
   const tokens = { [name]: block.getStringAttribute(name), ...TOKENS.get(block) };
   TOKENS.set(block, tokens);
   return tokens[name] as string;
 }
 
-/** The resource or data source of which a text is an attribute. */
-function blockOf(text: string): TerraformResource | TerraformDataSource | undefined {
-  const reference = soleReference(text);
-  const element = reference && elementOf(reference);
-  return isBlock(element) ? element : undefined;
-}
-
-function isBlock(one: unknown): one is TerraformResource | TerraformDataSource {
-  return TerraformResource.isTerraformResource(one) || TerraformDataSource.isTerraformDataSource(one);
+/** A text that is no longer than the value of a token: the ARN of a resource as far as the synth knows it, or else nothing. */
+export function shortestArn(token: string): string {
+  const block = soleReference(token)?.identifier.endsWith(".arn") ? blockOf(token) : undefined;
+  const kind = Object.values(KINDS).find(({ type }) => type === block?.terraformResourceType);
+  if (block === undefined || kind === undefined) return "";
+  const { bucket, name = bucket } = argumentsOf(block) as Record<string, string | undefined>;
+  return `arn:aws:${kind.service}:${kind.like.replace(/[\w-]+$/, "")}${known(name) ?? ""}`;
 }

@@ -4,6 +4,11 @@ import { allowing } from "../../private/iam-policy";
 
 /** A policy of IAM as JSON. Its own variables, such as `${aws:userid}`, reach AWS as written. */
 export function policyDocument(statements: readonly TaskRoleStatement[]): string {
+  return definitionText(policyValue(statements), { preservesTypes: true });
+}
+
+/** The same as an object. */
+export function policyValue(statements: readonly TaskRoleStatement[]): object {
   const Statement = statements.map((statement) => ({
     Sid: statement.sid,
     Effect: statement.effect ?? StatementEffect.ALLOW,
@@ -13,7 +18,7 @@ export function policyDocument(statements: readonly TaskRoleStatement[]): string
     NotResource: statement.notResources,
     Condition: statement.conditions,
   }));
-  return definitionText({ Version: "2012-10-17", Statement }, { preservesTypes: true });
+  return { Version: "2012-10-17", Statement };
 }
 
 /** A trust policy that lets one other role assume a role. */

@@ -17,6 +17,7 @@ import type { ITaskRole } from "../../task/properties/i-task-role";
 import { ACCESS, type Grant, type GrantOptions, grantStatements } from "./grants";
 import { validateRoleArn, validateRoleProps, validateStatement } from "./iam-checks";
 import { policyDocument, trustDocument } from "./policy-document";
+import { limitSize, merged } from "./policy-size";
 import type { TaskRoleStatement } from "./policy-statement";
 import type { TaskRoleProps } from "./task-role-props";
 import { preservePath } from "../../private/rename-guard";
@@ -88,19 +89,23 @@ export class TaskRole extends Construct implements ITaskRole {
     for (const statement of statements) this.addToPolicy(statement);
   }
 
-  /** Adds a statement to the role's policy, also after tasks have got the role. */
+  /** Adds a statement to the role's policy, also after tasks have got the role. The synth merges similar ones, and refuses more than IAM's 10,240 characters. */
   public addToPolicy(statement: TaskRoleStatement): void {
     validateStatement(this, statement);
     this._statements.push(checkedProps(this, "TaskRoleStatement", statement));
-    const policy = policyDocument(this._statements);
-    this.#policy ??= new AwsRolePolicy(this, "Policy", {
-      provider: this._props.provider,
-      name: ROLE_POLICY_NAME,
-      role: this.roleName,
-      policy,
-    });
+    const policy = policyDocument(merged(this._statements));
+    if (this.#policy === undefined) {
+      const { provider } = this._props;
+      this.#policy = new AwsRolePolicy(this, "Policy", {
+        provider,
+        name: ROLE_POLICY_NAME,
+        role: this.roleName,
+        policy,
+      });
+      limitSize(this.#policy, this._statements);
+      this.#rights.add(this.#policy);
+    }
     this.#policy.policy = policy;
-    this.#rights.add(this.#policy);
   }
 
   /**
@@ -110,7 +115,7 @@ export class TaskRole extends Construct implements ITaskRole {
    *
    * @param bucket an `S3Bucket`, a `DataAwsS3Bucket`, or its ARN
    * @param objectsKeyPattern limits the grant to objects with such keys, like `uploads/*`. By default it covers all
-   * @throws ValidationError if that is no bucket
+   * @throws ValidationError if that is no bucket. The synth refuses a resource with `count` or `forEach`
    */
   public grantRead(
     bucket: ITerraformDependable | string,
