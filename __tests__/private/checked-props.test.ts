@@ -55,6 +55,23 @@ describe("a token that the synth would have to read", () => {
   });
 });
 
+describe("an entry of a map without a value", () => {
+  it.each([undefined, null])("is refused by its name in every property: %s", (value) => {
+    const stack = testStack();
+
+    for (const [struct, name] of propertiesOf(/(?<!IVolume|SockShopServiceOptions)\{\}$/))
+      expect(() => checkedProps(stack, struct, { [name]: { A: value } })).toThrow(
+        `test: '${name}["A"]' must have a value, got ${value}`,
+      );
+  });
+
+  it("leaves a service of the shop as it is", () => {
+    const props = { services: { carts: undefined }, volumes: { "carts-db": undefined } };
+
+    expect(checkedProps(testStack(), "SockShopProps", props)).toEqual(props);
+  });
+});
+
 describe("the result of a Lazy", () => {
   const lazy = (produce: () => string) => Lazy.stringValue({ produce });
 

@@ -24,9 +24,9 @@ describe("properties of the wrong kind", () => {
     ["'taskName' must be a string, got an object", { taskName: testStack() }],
     ["'links' must be a list of objects, got an object", { links: { taskName: "db", port: 3306 } }],
     ["'labels' must be an object, got null", { labels: null }],
-    ["'environment' must hold strings, got 80; give each value as a string", { environment: { PORT: 80 } }],
+    [`'environment["PORT"]' must be a string, got 80`, { environment: { PORT: 80 } }],
     [
-      "'environment' must hold strings, got undefined; give each value as a string",
+      `'environment["TOKEN"]' must have a value, got undefined; give it one, or leave it out`,
       { environment: { TOKEN: undefined } },
     ],
     ["'secrets' must be an object, got a string", { secrets: "PASSWORD=hunter2" }],

@@ -1,9 +1,10 @@
 /** The entrance for the props of every public construct. The table of properties has their types, so a new one needs no code here. */
 import { type IResolvable, LazyBase, Token, Tokenization } from "cdktf";
 import { Construct, type IConstruct } from "constructs";
-import { ValidationError } from "../errors";
+import { PropertyError, ValidationError } from "../errors";
 import { misspeltName } from "./misspelt-key";
 import { hasToken, partsOf, refuseBrokenTokens } from "./placeholders";
+import { validateKind } from "./property-kinds";
 import { PROPERTY_NAMES } from "./property-names";
 import { terraformLiteral } from "./terraform-literal";
 import { invalid, validateKnownList } from "./value-checks";
@@ -22,6 +23,9 @@ const MAP_FIX =
  */
 const ARGUMENTS =
   /(?:KeyFile|[hH]ost|instanceId|\]\.name|clusterSecret|registryAuth|[rR]oleArn)$|(?:RoleArns|[cC]idrs|domainNames|dnsEnvironment)\[/;
+
+/** The types of maps in which an entry without a value means the default. */
+const OPTIONAL_ENTRIES = /^(?:IVolume|SockShopServiceOptions)$/;
 
 const own = new WeakSet<object>();
 
@@ -104,8 +108,18 @@ function checkedCollection(scope: IConstruct, name: string, type: string, value:
   if (!isPlain(value)) return value;
   return withMembers(value, (key, member) => {
     const place = Array.isArray(value) ? key : hasToken(key) ? "…" : JSON.stringify(key);
-    return [withinValue(scope, name, key) as string, checked(scope, `${name}[${place}]`, inner, member)];
+    const entry = checked(scope, `${name}[${place}]`, inner, member);
+    if (isMap && !Array.isArray(value)) validateEntry(scope, `${name}[${place}]`, inner, entry);
+    return [withinValue(scope, name, key) as string, entry];
   });
+}
+
+/** Refuses an entry of a map without a value, as `process.env.NAME` may give, and a number in place of a text. */
+function validateEntry(scope: IConstruct, name: string, type: string, value: unknown): void {
+  const isMissing = value === undefined || value === null;
+  if (isMissing && !OPTIONAL_ENTRIES.test(type))
+    throw new PropertyError(scope, name, `must have a value, got ${value}; give it one, or leave it out`);
+  if (type === "string") validateKind(scope, name, value, { kind: "text" });
 }
 
 /** Checks a text, or all texts in an object such as a `HealthCheck`. */

@@ -20,7 +20,7 @@ export function addEnvironment(scope: Construct, task: CompleteTask, name: strin
 export function addSecret(scope: Construct, task: CompleteTask, name: string, secret: TaskSecret): void {
   validateName(scope, task, "secrets", name);
   const { secrets } = checkedProps(scope, "ContainerOptions", { secrets: { [name]: secret } });
-  validateKind(scope, `secrets.${name}`, secret, { kind: "object", isRequired: true });
+  validateKind(scope, `secrets.${name}`, secret, { kind: "object" });
   validateSecrets(scope, "secrets", secrets);
   add(scope, task, name, { secrets });
 }
