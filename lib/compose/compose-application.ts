@@ -31,8 +31,8 @@ export class ComposeApplication extends Construct {
   public readonly applicationName: string;
   /** The volume with its data, for a `VolumeBackup`; none if it keeps no data. */
   public readonly volume?: IVolume;
-  private readonly services: Declaration["services"];
-  private readonly registry: TaskRegistry;
+  readonly #services: Declaration["services"];
+  readonly #registry: TaskRegistry;
 
   /** @throws ValidationError with all that is refused in the files, each with its line, its reason and what to write instead */
   constructor(scope: Construct, id: string, props: ComposeApplicationProps) {
@@ -49,8 +49,8 @@ export class ComposeApplication extends Construct {
     plan.catalog.save();
     this.applicationName = plan.applicationName;
     this.volume = volume;
-    this.services = services;
-    this.registry = TaskRegistry.of(props.cluster);
+    this.#services = services;
+    this.#registry = TaskRegistry.of(props.cluster);
   }
 
   /**
@@ -60,8 +60,8 @@ export class ComposeApplication extends Construct {
    * @throws ValidationError if no service has a route or publishes port 80
    */
   public get url(): string {
-    const sites = [...this.services.values()].flatMap((one) => (one instanceof MesosTask ? one._sites : []));
-    return firstUrl(this, byProminence(sites), () => this.registry.entrance());
+    const sites = [...this.#services.values()].flatMap((one) => (one instanceof MesosTask ? one._sites : []));
+    return firstUrl(this, byProminence(sites), () => this.#registry.entrance());
   }
 
   /**
@@ -70,7 +70,7 @@ export class ComposeApplication extends Construct {
    * @throws ValidationError if no task has that name in the file
    */
   public task(service: string): MesosTask {
-    return this.find(service, MesosTask, "task");
+    return this.#find(service, MesosTask, "task");
   }
 
   /**
@@ -79,13 +79,13 @@ export class ComposeApplication extends Construct {
    * @throws ValidationError if no job has that name in the file
    */
   public job(service: string): MesosJob {
-    return this.find(service, MesosJob, "job");
+    return this.#find(service, MesosJob, "job");
   }
 
-  private find<Kind>(service: string, kind: new (...args: never[]) => Kind, noun: string): Kind {
-    const found = this.services.get(service);
+  #find<Kind>(service: string, kind: new (...args: never[]) => Kind, noun: string): Kind {
+    const found = this.#services.get(service);
     if (found instanceof kind) return found;
-    const names = [...this.services].filter(([, one]) => one instanceof kind).map(([name]) => name);
+    const names = [...this.#services].filter(([, one]) => one instanceof kind).map(([name]) => name);
     const fix = `there are ${names.join(", ") || "none"}`;
     throw invalid(this, "service", `name a ${noun} of the application`, service, fix);
   }

@@ -61,29 +61,27 @@ interface ShownRegion {
  * count traffic, logs and other services. Spot instances cost less than reported.
  */
 export class CostReport extends Construct {
-  private readonly stack: TerraformStack;
+  readonly #props: CostReportProps;
+  readonly #stack: TerraformStack;
   /** Why the budget refuses the stack, by region; an empty text if it does not. */
-  private problems: Readonly<Record<string, string>> = {};
+  #problems: Readonly<Record<string, string>> = {};
 
   /** @throws ValidationError naming the property, the value and the fix */
-  constructor(
-    scope: Construct,
-    id: string,
-    private readonly props: CostReportProps,
-  ) {
+  constructor(scope: Construct, id: string, props: CostReportProps) {
     super(scope, id);
     checkedProps(this, "CostReportProps", props);
-    this.stack = TerraformStack.of(this);
+    this.#props = props;
+    this.#stack = TerraformStack.of(this);
     validate(this, props);
-    if (props.monthlyBudget !== undefined) this.limit(props.region);
+    if (props.monthlyBudget !== undefined) this.#limit(props.region);
     // Validations run when the stack is complete, after all aspects.
     watchSynth(this);
-    this.node.addValidation({ validate: () => this.report() });
+    this.node.addValidation({ validate: () => this.#report() });
   }
 
   /** Adds a resource that Terraform refuses to plan above the budget. Terraform checks no preconditions in a destroy. */
-  private limit(region: string): void {
-    const problems = new TerraformLocal(this, "Problems", Lazy.anyValue({ produce: () => this.problems }));
+  #limit(region: string): void {
+    const problems = new TerraformLocal(this, "Problems", Lazy.anyValue({ produce: () => this.#problems }));
     const unknown =
       "AWS's prices in this region are not known, so monthlyBudget cannot be checked; leave it out";
     const problem = Token.asString(Fn.lookup(problems.expression, region, unknown));
@@ -95,8 +93,8 @@ export class CostReport extends Construct {
   }
 
   /** @returns the problem that fails the synth, if there is one */
-  private report(): string[] {
-    const configuration = configurationOf(this.stack, CHARGED);
+  #report(): string[] {
+    const configuration = configurationOf(this.#stack, CHARGED);
     const regions = this.#otherRegions();
     const usageIn = (region?: string) =>
       usageOf(configuration, ({ provider }) => regions.get(provider) === region);
@@ -104,30 +102,30 @@ export class CostReport extends Construct {
     const others = [...new Set(regions.values())].map((region) => costsIn(region, usageIn(region)));
     const totalIn = (region: string) => withOtherRegions(costsIn(region, usage), others);
     const costs = Object.keys(priceTable().regions).map(totalIn);
-    const shown = this.shownRegion();
+    const shown = this.#shownRegion();
     const here = shown === undefined ? undefined : totalIn(shown.name);
     if (costs.some(({ parts }) => parts.length > 0)) {
-      const page = this.writePage(costPage(costs));
+      const page = this.#writePage(costPage(costs));
       if (here !== undefined) Annotations.of(this).addInfo(costText(here, shown?.variable, page));
     }
     const isFixed = here !== undefined && shown?.variable === undefined;
-    return this.checkBudget(isFixed ? [here] : costs, here);
+    return this.#checkBudget(isFixed ? [here] : costs, here);
   }
 
   /** The regions that differ from `region`, by the name of their provider. */
   #otherRegions(): Map<unknown, string> {
-    const own = resolve(this.stack, this.props.region);
+    const own = resolve(this.#stack, this.#props.region);
     return new Map(
       providersOf(this).flatMap(({ fqn, region }) => {
-        const isOther = region !== undefined && resolve(this.stack, region) !== own;
-        const name = isOther ? this.shownRegion(region)?.name : undefined;
+        const isOther = region !== undefined && resolve(this.#stack, region) !== own;
+        const name = isOther ? this.#shownRegion(region)?.name : undefined;
         return name === undefined ? [] : [[fqn, name] as const];
       }),
     );
   }
 
   /** @returns the path of the page */
-  private writePage(text: string): string {
+  #writePage(text: string): string {
     const folder = writableStackFolder(this);
     if (folder === undefined) return "costs.md";
     mkdirSync(folder, { recursive: true });
@@ -140,11 +138,11 @@ export class CostReport extends Construct {
    * @param here costs in the region that the synth shows
    * @returns the problem that fails the synth, if there is one
    */
-  private checkBudget(costs: readonly Costs[], here: Costs | undefined): string[] {
-    const { monthlyBudget: budget, failSynth } = this.props;
+  #checkBudget(costs: readonly Costs[], here: Costs | undefined): string[] {
+    const { monthlyBudget: budget, failSynth } = this.#props;
     if (budget === undefined) return [];
     const problems = costs.map((one) => [one.region, terraformLiteral(budgetProblem(one, budget))] as const);
-    this.problems = Object.fromEntries(problems);
+    this.#problems = Object.fromEntries(problems);
     const problem = here === undefined ? "" : budgetProblem(here, budget);
     if (problem === "") return [];
     if (failSynth === true && problems.every(([, text]) => text !== "")) return [problem];
@@ -153,9 +151,9 @@ export class CostReport extends Construct {
   }
 
   /** The region itself, or the default of the variable that holds it; undefined if there is none. */
-  private shownRegion(region = this.props.region): ShownRegion | undefined {
+  #shownRegion(region = this.#props.region): ShownRegion | undefined {
     if (!Token.isUnresolved(region)) return { name: region };
-    const variable = variableIn(this.stack, region);
+    const variable = variableIn(this.#stack, region);
     const name = variable && defaultOf(variable);
     return typeof name === "string" ? { name, variable: variable?.friendlyUniqueId } : undefined;
   }

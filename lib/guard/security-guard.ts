@@ -63,8 +63,8 @@ interface Acceptance {
  * its stacks.
  */
 export class SecurityGuard implements IAspect {
-  private readonly accepted: Acceptance[] = [];
-  private readonly guarded = new Map<TerraformStack, Set<IConstruct>>();
+  readonly #accepted: Acceptance[] = [];
+  readonly #guarded = new Map<TerraformStack, Set<IConstruct>>();
 
   /**
    * Accepts a problem that would fail the synth. cdktf prints the reason, and writes it into the manifest of the synthesized
@@ -82,29 +82,29 @@ export class SecurityGuard implements IAspect {
     if (reason.trim() === "") {
       throw new Error(`${path}: 'reason' must say why ${check} is accepted, got ${JSON.stringify(reason)}`);
     }
-    if (this.acceptance({ path, check }) !== undefined) {
+    if (this.#acceptance({ path, check }) !== undefined) {
       throw new Error(`${path}: ${check} must be accepted only once, got ${JSON.stringify(reason)} too`);
     }
-    this.accepted.push({ path, check, reason });
+    this.#accepted.push({ path, check, reason });
   }
 
   /** Called by cdktf for every construct. */
   public visit(node: IConstruct): void {
     const stack = TerraformStack.of(node);
-    const guarded = this.guarded.get(stack) ?? new Set();
-    if (!this.guarded.has(stack)) {
-      this.guarded.set(stack, guarded);
+    const guarded = this.#guarded.get(stack) ?? new Set();
+    if (!this.#guarded.has(stack)) {
+      this.#guarded.set(stack, guarded);
       // Validations run after all aspects, which may still change the constructs.
-      stack.node.addValidation({ validate: () => this.refusals(stack, guarded) });
+      stack.node.addValidation({ validate: () => this.#refusals(stack, guarded) });
     }
     guarded.add(node);
   }
 
-  private refusals(stack: TerraformStack, guarded: ReadonlySet<IConstruct>): string[] {
+  #refusals(stack: TerraformStack, guarded: ReadonlySet<IConstruct>): string[] {
     const constructs = new Map([...guarded].map((construct) => [construct.node.path, construct]));
     const findings = findingsOf(stack, constructs);
     for (const finding of findings) {
-      const { reason } = this.acceptance(finding) ?? {};
+      const { reason } = this.#acceptance(finding) ?? {};
       if (reason === undefined) continue;
       Annotations.of(constructs.get(finding.path) as IConstruct).addInfo(
         `accepted: ${finding.problem}: ${reason}`,
@@ -112,17 +112,17 @@ export class SecurityGuard implements IAspect {
     }
     return [
       ...findings
-        .filter((finding) => this.acceptance(finding) === undefined)
+        .filter((finding) => this.#acceptance(finding) === undefined)
         .map(({ path, check, problem }) => `${path}: ${problem}, or accept ${check} with a reason`),
-      ...this.accepted
+      ...this.#accepted
         .filter(({ path }) => constructs.has(path))
         .filter(({ path, check }) => !findings.some((found) => found.path === path && found.check === check))
         .map(({ path, check }) => `${path}: ${check} is accepted, but was not found; remove the acceptance`),
     ];
   }
 
-  private acceptance({ path, check }: Pick<Acceptance, "path" | "check">): Acceptance | undefined {
-    return this.accepted.find((one) => one.path === path && one.check === check);
+  #acceptance({ path, check }: Pick<Acceptance, "path" | "check">): Acceptance | undefined {
+    return this.#accepted.find((one) => one.path === path && one.check === check);
   }
 }
 

@@ -2,7 +2,7 @@
 import { type IResolvable, LazyBase, Token, Tokenization } from "cdktf";
 import { Construct, type IConstruct } from "constructs";
 import { PropertyError, ValidationError } from "../errors";
-import { misspeltName } from "./misspelt-key";
+import { misspeltName, mistypedName } from "./misspelt-key";
 import { hasToken, partsOf, refuseBrokenTokens } from "./placeholders";
 import { validateKind } from "./property-kinds";
 import { PROPERTY_NAMES } from "./property-names";
@@ -41,7 +41,7 @@ export function ownProps<Props extends object>(props: Props): Props {
  *
  * @param prefix path of the object in the props, like `healthCheck.`
  * @returns the props, or a copy in which `Token.isUnresolved` finds every token of a text, and `Fn` can take each of them
- * @throws ValidationError for an unknown property, and for a token that cannot work in its place
+ * @throws ValidationError for an unknown property, unless a subclass has added it, and for a token that cannot work in its place
  */
 export function checkedProps<Props>(scope: IConstruct, struct: Struct, props: Props, prefix = ""): Props {
   // A value of the wrong kind has its own error.
@@ -49,15 +49,19 @@ export function checkedProps<Props>(scope: IConstruct, struct: Struct, props: Pr
   const types = new Map(
     PROPERTY_NAMES[struct].split(" ").map((one) => one.split(":") as [string, string | undefined]),
   );
-  return withMembers(props, (name, value) => {
-    if (value === undefined || types.has(name))
-      return [name, checked(scope, `${prefix}${name}`, types.get(name) ?? "string", value)];
-    // The value is left out, as it may be a secret.
-    throw new ValidationError(
-      scope,
-      `'${prefix}${name}' is not a property of ${struct}; ${advice(name, [...types.keys()])}`,
-    );
-  });
+  const isOfSubclass = prefix === "" && struct.endsWith("Props") && isSubclass(scope);
+  return withMembers(
+    isOfSubclass ? withoutOwn(scope, struct, props, [...types.keys()]) : props,
+    (name, value) => {
+      if (value === undefined || types.has(name))
+        return [name, checked(scope, `${prefix}${name}`, types.get(name) ?? "string", value)];
+      // The value is left out, as it may be a secret.
+      throw new ValidationError(
+        scope,
+        `'${prefix}${name}' is not a property of ${struct}; ${advice(name, [...types.keys()])}`,
+      );
+    },
+  );
 }
 
 /** The same for a text that is the argument of a method. */
@@ -68,6 +72,35 @@ export function checkedText(scope: IConstruct, name: string, text: string): stri
 /** The same for a list of texts. */
 export function checkedTexts(scope: IConstruct, name: string, texts: string[]): string[] {
   return checked(scope, name, "[]", texts) as string[];
+}
+
+/** Each public construct extends `Construct` itself. */
+function isSubclass(scope: IConstruct): boolean {
+  return Object.getPrototypeOf(scope.constructor) !== Construct;
+}
+
+/**
+ * Leaves out the properties that a user's subclass has added, so that no later code takes one for ours.
+ *
+ * @throws ValidationError for a name that is almost one of ours
+ */
+function withoutOwn<Props extends object>(
+  scope: IConstruct,
+  struct: Struct,
+  props: Props,
+  known: string[],
+): Props {
+  const ours = { ...props };
+  for (const [name, value] of Object.entries(props).filter(([key]) => !known.includes(key))) {
+    const meant = value === undefined ? undefined : mistypedName(name, known);
+    if (meant !== undefined)
+      throw new ValidationError(
+        scope,
+        `'${name}' is not a property of ${struct}; did you mean '${meant}'? If it belongs to your subclass, do not pass it to super`,
+      );
+    Reflect.deleteProperty(ours, name);
+  }
+  return ours;
 }
 
 /** @param type as in the table */

@@ -24,6 +24,18 @@ export function misspeltName<T extends string>(
   );
 }
 
+/**
+ * The same for a key that may well belong to somebody else. A short name matches only with one edit, with swapped letters, or without its
+ * unit, so `tags` is not taken for `args`.
+ */
+export function mistypedName(key: string, names: readonly string[]): string | undefined {
+  const letters = (text: string) => [...text].sort().join("");
+  const isClose = (name: string) =>
+    editDistance(name, key) <= (letters(name) === letters(key) ? MOST_EDITS : 1) ||
+    name.replace(/(?:[GM]iB|Sec)$/, "") === key;
+  return misspeltName(key, names) ?? names.find(isClose);
+}
+
 /** A name without what people write differently: case, underscores, hyphens and the prefix of an environment variable. */
 export function plainName(name: string): string {
   return name

@@ -2,7 +2,7 @@ import { Annotations, TerraformStack, Token } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { checkedProps } from "../../private/checked-props";
-import { type PropertyKinds, refuseUnknown, validateKinds } from "../../private/property-kinds";
+import { type PropertyKinds, validateKinds } from "../../private/property-kinds";
 import type { IMesosCluster } from "../../task/i-mesos-cluster";
 import { requireOwnName } from "../../private/environments";
 import { withOwnNames } from "../../task/properties/environment-rules";
@@ -73,7 +73,6 @@ export class VolumeBackup extends Construct {
     // first, as the next check would print a URL that is given as text
     if (props?.heartbeatUrl !== undefined) requireSecret(this, "heartbeatUrl", props.heartbeatUrl);
     validateKinds(this, props, { required: REQUIRED, optional: OPTIONAL });
-    refuseUnknown(this, "props", props, Object.keys({ ...REQUIRED, ...OPTIONAL }));
     props = checkedProps(this, "VolumeBackupProps", props);
     const { volume, keep, repository, password, heartbeatUrl, ...shared } = props;
     const agent = agentOf(this, volume);

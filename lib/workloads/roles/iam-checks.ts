@@ -50,7 +50,6 @@ const STATEMENT: PropertyKinds<TaskRoleStatement> = {
 /** @throws ValidationError naming the property, the value and the rule */
 export function validateRoleProps(scope: Construct, props: TaskRoleProps): void {
   validateKinds(scope, props, { required: { cluster: "object" }, optional: OPTIONAL });
-  refuseUnknown(scope, "props", props, ["cluster", ...Object.keys(OPTIONAL)]);
   validateStack(scope, props);
   validateProviderStack(scope, props.provider);
   validateKnownList(scope, "statements", props.statements);
