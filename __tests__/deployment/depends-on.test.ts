@@ -3,6 +3,7 @@ import { Resource } from "@cdktf/provider-null/lib/resource";
 import {
   type ITerraformDependable,
   TerraformHclModule,
+  TerraformOutput,
   type TerraformResource,
   TerraformStack,
   Testing,
@@ -14,6 +15,7 @@ import {
   type IVolume,
   MesosJob,
   MesosTask,
+  Monitoring,
   SockShop,
   TaskImage,
   TaskSecret,
@@ -205,8 +207,96 @@ describe("dependsOn", () => {
     const stack = testStack();
 
     expect(() => task(testStack(), ["db"] as never)).toThrow(/'dependsOn' must.*got a value of type string/);
-    expect(() => task(stack, [stack] as never)).toThrow(
-      "got test; for a task or a job, use 'startAfterTasks'",
-    );
+    expect(() => task(stack, [stack] as never)).toThrow("got test; list the resources in it");
+  });
+});
+
+describe("one of our constructs in dependsOn", () => {
+  const job = (stack: TerraformStack, more: object = {}) =>
+    new MesosJob(stack, "Job", { cluster: importedCluster(stack), jobName: "job", image, ...more });
+  const declared = (name: string) => CASES.find(([one]) => one === name)?.[2] as Declare;
+
+  /** Each construct, with a pattern for the resources that must come first. */
+  const AWAITED: [string, RegExp, Declare][] = [
+    ["a task", /\.Web_\w{8}$/, task],
+    ["a job", /\.Job_Run_/, (stack) => job(stack)],
+    ["a scheduled job", /\.Job_\w{8}$/, (stack) => job(stack, { schedule: "03:00", timeZone: "UTC" })],
+    ["a backup", /\.Backup_\w{8}$/, declared("a backup")],
+    ["an application", /\.Blog_(?:web|db|Wholeupdate)_/, declared("an application")],
+    ["the shop", /^null_resource\.Shop_/, declared("the shop")],
+    [
+      "the monitoring",
+      /^null_resource\.Monitoring_/,
+      (stack) => new Monitoring(stack, "Monitoring", { cluster: importedCluster(stack), keepHistory: false }),
+    ],
+    ["a cluster on AWS", /_Join_Ready_/, declared("a cluster on AWS")],
+    ["a cluster of hosts", /_Ready_/, declared("a cluster of hosts")],
+  ];
+
+  /** Declares one element of each kind, and returns a function for their `depends_on`. */
+  function dependents(stack: TerraformStack, awaited: unknown) {
+    const dependsOn = [awaited as ITerraformDependable];
+    new Resource(stack, "Own", { dependsOn });
+    new DataAwsRegion(stack, "Read", { dependsOn });
+    new TerraformHclModule(stack, "Module", { source: "example/module/aws", dependsOn });
+    new TerraformOutput(stack, "Out", { value: "1", dependsOn });
+    const template = JSON.parse(Testing.synth(stack));
+    const { resource, data, module, output } = template;
+    const blocks = [resource.null_resource.Own, data.aws_region.Read, module.Module, output.Out];
+    return { template: template as Template, lists: blocks.map((block) => block.depends_on as string[]) };
+  }
+
+  it.each(AWAITED)(
+    "makes resources, data sources, modules and outputs wait for %s",
+    (_, pattern, declare) => {
+      const stack = testStack();
+      const { template, lists } = dependents(stack, declare(stack));
+      const expected = allResourcesOf(template).flatMap(({ address }) =>
+        pattern.test(address) ? address : [],
+      );
+
+      expect(expected).not.toEqual([]);
+      for (const list of lists)
+        expect([...withNeeds(dependenciesOf(template), list)]).toEqual(expect.arrayContaining(expected));
+    },
+  );
+
+  it("makes our own tasks wait", () => {
+    const stack = testStack();
+    const cluster = importedCluster(stack);
+    const migration = new MesosJob(stack, "Job", { cluster, jobName: "job", image });
+    new MesosTask(stack, "Web", { cluster, taskName: "web", image, dependsOn: [migration] });
+    const all = dependenciesOf(JSON.parse(Testing.synth(stack)) as Template);
+
+    expect(all.get("null_resource.Web_3C8945DB")?.join()).toContain("null_resource.Job_Run_");
+  });
+
+  it("waits until a service is healthy, although its application needs only its start", () => {
+    const compose = `services:
+      web: { image: app:1, depends_on: [db] }
+      db: { image: db:1, healthcheck: { test: [CMD, "true"] } }`;
+    const endsAtStart = (waits: boolean) => {
+      const stack = testStack();
+      const files = [writeProject({ "compose.yaml": compose })];
+      const blog = new ComposeApplication(stack, "Blog", { cluster: importedCluster(stack), files });
+      new Resource(stack, "Own", { dependsOn: waits ? [blog.task("db")] : [] });
+      stack.prepareStack();
+      const db = allResourcesOf(JSON.parse(Testing.synth(stack)) as Template).find(({ address }) =>
+        /\.Blog_db_\w{8}$/.test(address),
+      );
+      return /started\W+blog-db/.test(JSON.stringify(db));
+    };
+
+    expect([endsAtStart(false), endsAtStart(true)]).toEqual([true, false]);
+  });
+
+  it("makes another stack wait for its whole stack, and refuses a circle of stacks", () => {
+    const stack = testStack();
+    const other = new TerraformStack(stack.node.root, "other");
+    const { lists } = dependents(other, task(stack));
+
+    expect(lists).toEqual([[], [], [], []]);
+    expect(other.dependsOn(stack)).toBe(true);
+    expect(() => dependents(stack, job(other))).toThrow(/circular|loop/i);
   });
 });

@@ -1,4 +1,4 @@
-import { Annotations } from "cdktf";
+import { Annotations, type ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { invalid } from "../private/value-checks";
@@ -7,6 +7,7 @@ import { MesosJob } from "../workloads/jobs/mesos-job";
 import { MesosTask } from "../workloads/mesos-task";
 import type { IVolume } from "../task/volumes/volume";
 import { checkedProps } from "../private/checked-props";
+import { fqnOfAll } from "../private/dependable";
 import { plural } from "../contracts/plural";
 import { type ApplicationPlan, applicationPlan } from "./application-plan";
 import type { ComposeApplicationProps } from "./compose-application-props";
@@ -26,11 +27,13 @@ import { preserveApplicationName, preservePath } from "../private/rename-guard";
  * Values from `.env`, `env_file` and the shell are secrets, and so are all values of `environment`.
  * Its `ports` open only to `portCidrs`.
  */
-export class ComposeApplication extends Construct {
+export class ComposeApplication extends Construct implements ITerraformDependable {
   /** Name of the application, with which the names of its tasks begin. */
   public readonly applicationName: string;
   /** The volume with its data, for a `VolumeBackup`; none if it keeps no data. */
   public readonly volume?: IVolume;
+  /** For cdktf: an element with the application in `dependsOn` waits for all its tasks and jobs. */
+  public readonly fqn: string;
   readonly #services: Declaration["services"];
   readonly #registry: TaskRegistry;
 
@@ -49,6 +52,7 @@ export class ComposeApplication extends Construct {
     plan.catalog.save();
     this.applicationName = plan.applicationName;
     this.volume = volume;
+    this.fqn = fqnOfAll(this);
     this.#services = services;
     this.#registry = TaskRegistry.of(props.cluster);
   }

@@ -6,6 +6,7 @@ import { SPEC_TRIGGER } from "../contracts/spec-record";
 import { sha256 } from "../contracts/hash";
 import type { ApplicationUpdateInput } from "../contracts/deploy-provisioners";
 import type { ApplicationDeploy } from "../contracts/deploy-options";
+import { finishesWith } from "../private/dependable";
 import { withMetadata } from "../private/with-metadata";
 import { localProvisioner } from "../ssh/provisioner";
 import { awaitedBy } from "../task/properties/task-link";
@@ -30,6 +31,7 @@ export class ApplicationUpdate extends Construct {
 
   private readonly services = new Map<string, NullResource>();
   private readonly resources: NullResource[] = [];
+  private readonly mustBeHealthy = new Set<string>();
   private readonly deploy: ApplicationDeploy;
 
   /**
@@ -70,6 +72,11 @@ export class ApplicationUpdate extends Construct {
     };
   }
 
+  /** Makes the resource of a service end only once it is healthy, because something outside the application waits for it. */
+  public requireHealth(taskName: string): void {
+    this.mustBeHealthy.add(taskName);
+  }
+
   /** Registers the resource that starts a service. */
   public addService(taskName: string, resource: NullResource): void {
     this.services.set(taskName, resource);
@@ -92,11 +99,12 @@ export class ApplicationUpdate extends Construct {
       ],
     });
     this.launcher.policies.retainLinksUntil(withMetadata(last, () => ({ endsUpdate: true })));
+    finishesWith(this, last);
   }
 
   /** Whether its resource may end once it has started. Only this application's provisioners can wait for its health themselves. */
   private defersHealth({ taskName, healthCheck }: TaskSettings): boolean {
-    if (healthCheck === undefined) return false;
+    if (healthCheck === undefined || this.mustBeHealthy.has(taskName)) return false;
     const others = this.launcher.tasks.waitingFor(taskName).map((name) => this.afterStart.get(name));
     return !others.includes(undefined) && others.some((names) => names?.includes(taskName));
   }

@@ -4,6 +4,7 @@ import { type ITerraformDependable, Lazy } from "cdktf";
 import type { Construct } from "constructs";
 import { followProvider } from "../private/aws-provider";
 import { dropCircularWaits } from "../private/circular-waits";
+import { finishesWith } from "../private/dependable";
 import { ImageRights, mayBeInEcr } from "../task/definition/image-rights";
 import { FINGERPRINTS_TRIGGER, VALUE_PREFIX } from "../contracts/spec-record";
 import { fingerprintsTrigger } from "../task/definition/fingerprints";
@@ -95,6 +96,7 @@ export function connectTask(
   atSynth(scope, () => refuseSensitiveValues(scope, version.triggersInput ?? {}));
   registry.followed.add(spec, version);
   registry.startOrder.add(task.taskName, installed, awaitedBy(task), done);
+  finishesWith(scope, done);
 }
 
 /** The triggers that describe the spec of a task. */

@@ -1,11 +1,19 @@
 import { isDeepStrictEqual } from "node:util";
-import { Annotations, Aspects, dependable, type TerraformResource, TerraformStack } from "cdktf";
+import {
+  Annotations,
+  Aspects,
+  dependable,
+  type ITerraformDependable,
+  type TerraformResource,
+  TerraformStack,
+} from "cdktf";
 import { Construct } from "constructs";
 import type { IMesosCluster } from "../task/i-mesos-cluster";
 import { MesosCluster } from "../cluster/aws/mesos-cluster";
 import { MesosTask } from "../workloads/mesos-task";
 import { leastReplicas } from "../task/properties/task-autoscaling";
 import { ownProps, checkedProps } from "../private/checked-props";
+import { fqnOfAll } from "../private/dependable";
 import type { AlertOptions } from "./alert-options";
 import { DEFAULT_HISTORY_GIB, HISTORY_PATH, historyVolume } from "./history";
 import { openMailPort } from "./alertmanager-config";
@@ -35,7 +43,9 @@ import { validateRegistry } from "../private/docker-image";
  *
  * Each agent also runs a small task that measures it, if the number of agents is known and the cluster is no plain Mesos.
  */
-export class Monitoring extends Construct {
+export class Monitoring extends Construct implements ITerraformDependable {
+  /** For cdktf: an element with the monitoring in `dependsOn` waits for its own tasks. */
+  public readonly fqn: string;
   readonly #props: MonitoringProps;
   /** Its own tasks, by their names. */
   readonly #running = new Map<string, MesosTask>();
@@ -66,6 +76,7 @@ export class Monitoring extends Construct {
       if (taskName === STANDBY_TASK) this.#run("Standby", standbyTask(prometheus, replicas));
       if (taskName === ALERTS_TASK) this.#sendAlerts(alerts as AlertOptions, replicas);
     }
+    this.fqn = fqnOfAll(this);
     Aspects.of(this).add({ visit: (node) => node === this && this.#complete(watched) });
   }
 

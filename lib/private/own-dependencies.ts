@@ -33,8 +33,8 @@ export function givenDependencies(scope: Construct, dependsOn: unknown): ITerraf
     const got = Construct.isConstruct(wrong) ? wrong.node.path : `a value of type ${typeof wrong}`;
     throw new ValidationError(
       scope,
-      `'dependsOn' must list Terraform resources, data sources or modules, got ${got}; ` +
-        "for a task or a job, use 'startAfterTasks' or 'startAfterJobs', and for a cluster, its 'ready'",
+      `'dependsOn' must list resources, data sources, modules, tasks, jobs, applications or clusters, got ${got}; ` +
+        "list the resources in it, or give the name of a task to 'startAfterTasks'",
     );
   }
   return ownDependencies(scope, entries);

@@ -11,6 +11,7 @@ import { Monitoring } from "../monitoring/monitoring";
 import type { MonitoringOptions } from "../monitoring/monitoring-props";
 import { validateKind } from "../private/property-kinds";
 import { ownProps, checkedProps } from "../private/checked-props";
+import { fqnOfAll } from "../private/dependable";
 import { SOCK_SHOP_CHARTS } from "./charts";
 import { imageName, storingSessions, SESSION_DB, SOCK_SHOP_SERVICES, type SockShopService } from "./services";
 import { type SockShopServiceOptions, validateServices } from "./service-options";
@@ -114,11 +115,13 @@ export interface SockShopProps {
 const START_TIMEOUT_SEC = 900;
 
 /** The Sock Shop microservices, which every agent serves: by routes, or by the shop's own edge router. */
-export class SockShop extends Construct {
+export class SockShop extends Construct implements ITerraformDependable {
   /** The volumes of the shop's databases, by the names of their services, for a `VolumeBackup`. Empty if they have none. */
   public readonly volumes: Record<string, IVolume>;
   /** Names of the enabled services. */
   public readonly serviceNames: string[];
+  /** For cdktf: an element with the shop in `dependsOn` waits for all its tasks. */
+  public readonly fqn: string;
 
   constructor(scope: Construct, id: string, props: SockShopProps) {
     super(scope, id);
@@ -141,6 +144,7 @@ export class SockShop extends Construct {
     const { monitoring, clusterMetrics, monitoringOptions } = props;
     if (monitoring === true || clusterMetrics === true || monitoringOptions !== undefined)
       this.#monitor(enabled, props);
+    this.fqn = fqnOfAll(this);
   }
 
   #monitor(services: readonly SockShopService[], shop: SockShopProps): void {

@@ -4,6 +4,7 @@ import { Construct } from "constructs";
 import type { TaskSpec } from "../contracts/task-spec";
 import { othersBeside } from "../private/environments";
 import { checkedProps } from "../private/checked-props";
+import { fqnOf } from "../private/dependable";
 import { withMetadata } from "../private/with-metadata";
 import { localProvisioner } from "../ssh/provisioner";
 import { ApplicationUpdate } from "../deployment/application-update";
@@ -34,7 +35,7 @@ import { withSecretHashes } from "../deployment/terraform-secrets";
 import { firstUrl, type Site, sitesOf } from "../deployment/urls";
 
 /** A container on Mesos, started by `mesos-execute` and kept running by the launchers on the masters. */
-export class MesosTask extends Construct {
+export class MesosTask extends Construct implements ITerraformDependable {
   /** Name of the task. */
   public readonly taskName: string;
   /** Name in DNS under which other tasks reach it: `<taskName>.mesos-executeinstance.weave.local`. */
@@ -98,6 +99,12 @@ export class MesosTask extends Construct {
     if (ApplicationUpdate.of(this) === undefined) registry.amendments.allowMoves(task.taskName);
     ApplicationUpdate.of(this)?.addService(task.taskName, resource);
     registry.folderImages?.order(task.image, resource, "services");
+  }
+
+  /** For cdktf: an element with the task in `dependsOn` waits until its replicas run, and are healthy. */
+  public get fqn(): string {
+    ApplicationUpdate.of(this)?.requireHealth(this.taskName);
+    return fqnOf(this);
   }
 
   /**

@@ -9,6 +9,7 @@ import { refuseErroredState } from "../../private/errored-state";
 import { hideFromGit } from "../../private/hide-from-git";
 import { givenDependencies, ownDependencies } from "../../private/own-dependencies";
 import { TerraformData } from "../../private/terraform-data";
+import { fqnOf } from "../../private/dependable";
 import { checkedProps, checkedTexts } from "../../private/checked-props";
 import { preserveClusterAccount } from "../live-cluster-rules/preserved-account";
 import {
@@ -67,7 +68,7 @@ import { childOf } from "../../private/shared-children";
 import { preserveCluster } from "../../private/rename-guard";
 
 /** A Mesos cluster on AWS: masters with fixed addresses, agents, and a security group for each of the two roles. */
-export class MesosCluster extends Construct implements IMesosCluster {
+export class MesosCluster extends Construct implements IMesosCluster, ITerraformDependable {
   /**
    * Uses existing hosts as a cluster, in any cloud or on bare metal.
    *
@@ -139,6 +140,8 @@ export class MesosCluster extends Construct implements IMesosCluster {
    * and Weave connects all machines.
    */
   public readonly ready: ITerraformDependable[];
+  /** For cdktf: the cluster in `dependsOn` stands for `ready`. */
+  public readonly fqn: string;
   /**
    * ARN of the masters' IAM role.
    *
@@ -207,6 +210,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
 
     this.#join = this.#createJoin(options, plan, privateKey, checks);
     this.ready = [this.#join.ready];
+    this.fqn = fqnOf(this, this.#join.ready);
     const volumes = { ...plan, first: privateKey, ready: this.ready };
     this.#volumes = new CloudVolumes(this, "Volumes", volumes, this._nodes.cloudAgents);
     this._routers = this.#createRouters(options, plan);

@@ -3,6 +3,7 @@ import { Construct } from "constructs";
 import { refuseErroredState } from "../../private/errored-state";
 import { hideFromGit } from "../../private/hide-from-git";
 import { TerraformData } from "../../private/terraform-data";
+import { fqnOf } from "../../private/dependable";
 import { checkedProps, checkedTexts } from "../../private/checked-props";
 import { AGENT_PORTS } from "../../task/placement/host-ports";
 import { validateCidrs } from "../../network/cidr-checks";
@@ -45,7 +46,7 @@ import { preserveCluster } from "../../private/rename-guard";
  *
  * Each gets the same programs and services as a machine of a `MesosCluster`. A destroy removes them again.
  */
-export class HostCluster extends Construct implements IMesosCluster {
+export class HostCluster extends Construct implements IMesosCluster, ITerraformDependable {
   public readonly clusterName: string;
   public readonly masterUrl: string;
   public readonly masters: MesosHost[];
@@ -59,6 +60,8 @@ export class HostCluster extends Construct implements IMesosCluster {
   public readonly sshUser: string;
   /** Dependencies for resources that need a ready cluster. */
   public readonly ready: ITerraformDependable[];
+  /** For cdktf: the cluster in `dependsOn` stands for `ready`. */
+  public readonly fqn: string;
   readonly #plan: HostPlan;
   readonly #isAlone: boolean;
   readonly #volumes: HostVolumes;
@@ -105,6 +108,7 @@ export class HostCluster extends Construct implements IMesosCluster {
     this.#preserveJoinTriggers(join);
     new HostPeers(this, "Peers", { ...plan, joined: join.masters });
     this.ready = [join.ready];
+    this.fqn = fqnOf(this, join.ready);
     this.#volumes = this.#createVolumes(privateKey);
     this.#routers = this.#createRouters(props, join);
     this._registry = this.#createRegistry(props, guard);

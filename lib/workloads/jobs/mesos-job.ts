@@ -1,6 +1,7 @@
 import type { ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import { checkedProps } from "../../private/checked-props";
+import { fqnOf } from "../../private/dependable";
 import { allowTo } from "../../deployment/connections";
 import { withOwnNames } from "../../task/properties/environment-rules";
 import { TaskRegistry } from "../../deployment/task-registry";
@@ -15,9 +16,11 @@ import type { MesosJobProps } from "./mesos-job-props";
 import { withSecretHashes } from "../../deployment/terraform-secrets";
 
 /** A container on Mesos that runs to its end: on a schedule, in a deploy, or by hand. It never has two runs at the same time. */
-export class MesosJob extends Construct {
+export class MesosJob extends Construct implements ITerraformDependable {
   /** Name of the job. */
   public readonly jobName: string;
+  /** For cdktf: an element with the job in `dependsOn` waits until its run in the deploy has succeeded, or else until it is installed. */
+  public readonly fqn: string;
   /** @internal */
   public readonly _image: string;
 
@@ -39,6 +42,7 @@ export class MesosJob extends Construct {
     this.#task = job.task;
     this.#update = () => redefine(spec());
     this.jobName = props.jobName;
+    this.fqn = fqnOf(this);
     this._image = job.task.image;
   }
 

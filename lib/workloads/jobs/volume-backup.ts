@@ -1,7 +1,8 @@
-import { Annotations, TerraformStack, Token } from "cdktf";
+import { Annotations, type ITerraformDependable, TerraformStack, Token } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { checkedProps } from "../../private/checked-props";
+import { fqnOf } from "../../private/dependable";
 import { type PropertyKinds, validateKinds } from "../../private/property-kinds";
 import type { IMesosCluster } from "../../task/i-mesos-cluster";
 import { requireOwnName } from "../../private/environments";
@@ -64,9 +65,11 @@ const CREATION_SEC = 30;
  *
  * A run that is killed leaves no backup that counts. It may leave a lock, which blocks backups, but not restores, for 30 minutes.
  */
-export class VolumeBackup extends Construct {
+export class VolumeBackup extends Construct implements ITerraformDependable {
   /** Name of the job. */
   public readonly jobName: string;
+  /** For cdktf: an element with the backup in `dependsOn` waits until its job is installed. */
+  public readonly fqn: string;
 
   constructor(scope: Construct, id: string, props: VolumeBackupProps) {
     super(scope, id);
@@ -113,6 +116,7 @@ export class VolumeBackup extends Construct {
     const spec = withSecretHashes(this, job.task, specOfJob(job));
     installJob(this, job, { ...spec, image: undefined, agentResource: backups.resource }, { agent, folder });
     TaskRegistry.of(cluster as IMesosCluster).policies.setOrigin(this.jobName, { place: "the VolumeBackup" });
+    this.fqn = fqnOf(this);
   }
 }
 
