@@ -42,7 +42,10 @@ it("the table of property names has those of the public types; if not, run npm r
   const propertiesOf = (struct: string): string[] => {
     const { heritageClauses = [], members } = structs.get(struct) as ts.InterfaceDeclaration;
     const own = members.filter(ts.isPropertySignature).map(({ name, type }) => {
-      const text = (type?.getText() ?? "").replace(/^Record<string, (\w+(?:\[\])?)>$/, "$1{}");
+      const text = (type?.getText() ?? "")
+        // A task or a job stands for its name.
+        .replace(/^\(?string(?: \| IMesos(?:Task|Job))+\)?/, "string")
+        .replace(/^Record<string, (\w+(?:\[\])?)>$/, "$1{}");
       const short = /^[\w[\]{}]+$/.test(text) ? text.replace(/^string(?=\W\W$|$)/, "") : "any";
       return `${name.getText()}${short && `:${short}`}`;
     });

@@ -115,6 +115,8 @@ describe("the public API", () => {
       "ProjectReferenceOptions",
       "LauncherOptions",
       "IMesosCluster",
+      "IMesosJob",
+      "IMesosTask",
       "MesosCluster",
       "MesosClusterOptions",
       "MesosClusterProps",

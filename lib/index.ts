@@ -20,6 +20,7 @@ export { MesosClusterAttributes } from "./cluster/imported/imported-cluster";
 export { ClusterReferenceOptions, ProjectReferenceOptions } from "./cluster/imported/reference-options";
 export { LauncherOptions } from "./deployment/task-registry-props";
 export { IMesosCluster } from "./task/i-mesos-cluster";
+export { IMesosJob, IMesosTask } from "./task/i-mesos-task";
 export { MesosCluster } from "./cluster/aws/mesos-cluster";
 export { MesosClusterOptions, MesosClusterProps } from "./cluster/aws/cluster-props";
 export { OutboundProtocol, OutboundRule } from "./access/firewall/outbound-rule";

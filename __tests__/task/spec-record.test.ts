@@ -1,13 +1,14 @@
 import { TerraformVariable } from "cdktf";
 
-import { HealthCheck, type MesosTaskProps } from "../../lib";
+import { HealthCheck } from "../../lib";
+import type { TaskSettings } from "../../lib/task/properties/task-rules";
 import { markedSpec, specTriggers } from "../../lib/task/definition/spec-record";
 import { renderServiceSpec } from "../../lib/task/definition/render-spec";
 import { specIn, UNKNOWN } from "../../cli/deploy/summary/changes";
 import { testStack } from "../support/stacks";
 import { testTask } from "../support/task-spec";
 
-type Props = Partial<MesosTaskProps>;
+type Props = Partial<TaskSettings>;
 
 const specOf = (props: Props) => renderServiceSpec(testTask(props));
 const triggersOf = (props: Props) => specTriggers(specOf(props), "cluster");

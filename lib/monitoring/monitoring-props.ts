@@ -1,5 +1,6 @@
 import type { ITerraformDependable } from "cdktf";
 import type { IMesosCluster } from "../task/i-mesos-cluster";
+import type { IMesosTask } from "../task/i-mesos-task";
 import type { TaskRoute } from "../task/properties/task-route";
 import type { IVolume } from "../task/volumes/volume";
 import type { AlertOptions } from "./alert-options";
@@ -71,7 +72,7 @@ export interface MonitoringProps extends MonitoringOptions {
    */
   readonly dependsOn?: ITerraformDependable[];
   /**
-   * The tasks to watch.
+   * The tasks to watch. An entry may also be a `MesosTask`.
    *
    * @default - all tasks that this stack declares on the cluster, without metrics of their own
    */
@@ -99,8 +100,8 @@ export interface MonitoringProps extends MonitoringOptions {
 
 /** A task that `Monitoring` watches. */
 export interface MonitoredTask {
-  /** Name of the task. */
-  readonly taskName: string;
+  /** The task, or its name. */
+  readonly taskName: string | IMesosTask;
   /**
    * Number of replicas that should run.
    *
@@ -123,6 +124,9 @@ export interface MonitoredTask {
    */
   readonly metricsPort?: number;
 }
+
+/** One with the name of its task. */
+export type NamedTask = Omit<MonitoredTask, "taskName"> & { readonly taskName: string };
 
 /** A chart at the top of the monitoring page. */
 export interface MonitoringChart {

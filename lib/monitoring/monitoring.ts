@@ -12,12 +12,13 @@ import type { IMesosCluster } from "../task/i-mesos-cluster";
 import { MesosCluster } from "../cluster/aws/mesos-cluster";
 import { MesosTask } from "../workloads/mesos-task";
 import { leastReplicas } from "../task/properties/task-autoscaling";
+import { taskNameOf } from "../task/properties/task-names";
 import { ownProps, checkedProps } from "../private/checked-props";
 import { fqnOfAll } from "../private/dependable";
 import type { AlertOptions } from "./alert-options";
 import { DEFAULT_HISTORY_GIB, HISTORY_PATH, historyVolume } from "./history";
 import { openMailPort } from "./alertmanager-config";
-import type { MonitoredTask, MonitoringProps } from "./monitoring-props";
+import type { MonitoredTask, MonitoringProps, NamedTask } from "./monitoring-props";
 import { AGENT_TASK, ALERTS_TASK, PAGE_TASK, STANDBY_TASK } from "../contracts/monitoring-names";
 import {
   alertsTask,
@@ -47,6 +48,8 @@ export class Monitoring extends Construct implements ITerraformDependable {
   /** For cdktf: an element with the monitoring in `dependsOn` waits for its own tasks. */
   public readonly fqn: string;
   readonly #props: MonitoringProps;
+  /** The tasks that the props name. */
+  readonly #given?: NamedTask[];
   /** Its own tasks, by their names. */
   readonly #running = new Map<string, MesosTask>();
 
@@ -64,7 +67,8 @@ export class Monitoring extends Construct implements ITerraformDependable {
     if (route !== undefined) validatePageRoute(this, route);
     const { policies, specs } = TaskRegistry.of(cluster);
     const own = watchedOwnTasks(props);
-    const tasks = [...(props.tasks ?? specs.map(({ taskName }) => ({ taskName }))), ...own];
+    this.#given = props.tasks?.map((task) => named(this, cluster, task));
+    const tasks = [...(this.#given ?? specs.map(({ taskName }) => ({ taskName }))), ...own];
     validateTasks(this, tasks);
     const watched = watchedTasks(withAddresses(cluster, tasks), specs);
     const prometheus = this.#prometheus(watched);
@@ -91,8 +95,8 @@ export class Monitoring extends Construct implements ITerraformDependable {
     const registry = TaskRegistry.of(this.#props.cluster);
     const own = watchedOwnTasks(this.#props);
     const specs = registry.specs.filter((spec) => !own.some(({ taskName }) => taskName === spec.taskName));
-    const tasks = this.#props.tasks ?? specs.map(({ taskName }) => ({ taskName }));
-    if (this.#props.tasks === undefined) warnOfOtherStacks(this, registry);
+    const tasks = this.#given ?? specs.map(({ taskName }) => ({ taskName }));
+    if (this.#given === undefined) warnOfOtherStacks(this, registry);
     const watched = watchedTasks(withAddresses(this.#props.cluster, [...tasks, ...own]), specs);
     if (!isDeepStrictEqual(watched, before)) this.#redefine(this.#prometheus(watched));
   }
@@ -134,8 +138,14 @@ export class Monitoring extends Construct implements ITerraformDependable {
   }
 }
 
+/** An entry may be a task itself, whose other members are no settings. */
+function named(scope: Construct, cluster: IMesosCluster, entry: MonitoredTask): NamedTask {
+  const given = Construct.isConstruct(entry) ? { taskName: entry } : entry;
+  return { ...given, taskName: taskNameOf(scope, cluster, "tasks", given.taskName) };
+}
+
 /** Marks the tasks that have a fixed address. */
-function withAddresses(cluster: IMesosCluster, tasks: readonly MonitoredTask[]): MonitoredTask[] {
+function withAddresses(cluster: IMesosCluster, tasks: readonly NamedTask[]): NamedTask[] {
   const registry = TaskRegistry.of(cluster);
   const specs = [...registry.inOtherStacks, registry].flatMap((one) => one.specs);
   const declared = new Map(specs.map(({ taskName, fixedAddress }) => [taskName, fixedAddress]));

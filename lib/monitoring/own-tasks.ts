@@ -11,7 +11,7 @@ import type { TaskLink } from "../task/properties/task-link";
 import type { AlertOptions } from "./alert-options";
 import { alertmanagerConfig, channelSecrets, NTFY_QUERY } from "./alertmanager-config";
 import { DEFAULT_HISTORY_GIB } from "./history";
-import type { MonitoredTask, MonitoringProps } from "./monitoring-props";
+import type { NamedTask, MonitoringProps } from "./monitoring-props";
 import {
   AGENT_TASK,
   ALERTMANAGER_PORT,
@@ -59,7 +59,7 @@ const GOSSIP_PORT = 9094;
 const SPREAD = { spread: true, fixedAddress: false };
 
 /** The tasks of the monitoring, which it watches like the others. */
-export function watchedOwnTasks({ cluster, alerts }: MonitoringProps): MonitoredTask[] {
+export function watchedOwnTasks({ cluster, alerts }: MonitoringProps): NamedTask[] {
   const registry = TaskRegistry.of(cluster);
   // A plain Mesos cannot keep replicas on different agents.
   const agentCount = registry.isPlainMesos ? undefined : registry.agentCount;
@@ -76,7 +76,7 @@ export function watchedOwnTasks({ cluster, alerts }: MonitoringProps): Monitored
 }
 
 /** The connections that a task of the monitoring opens. Prometheus sends its alerts to the port at which it measures Alertmanager. */
-export function ownLinks(taskName: string, watched: readonly MonitoredTask[]): TaskLink[] {
+export function ownLinks(taskName: string, watched: readonly NamedTask[]): TaskLink[] {
   if (taskName === AGENT_TASK) return [];
   if (taskName === ALERTS_TASK)
     return [PortProtocol.TCP, PortProtocol.UDP].map((protocol) => ({

@@ -1,5 +1,5 @@
 import { TASK_DOMAIN } from "../contracts/task-domain";
-import type { MonitoredTask } from "./monitoring-props";
+import type { NamedTask } from "./monitoring-props";
 import {
   ALERTMANAGER_PORT,
   ALERTS_TASK,
@@ -18,7 +18,7 @@ const UNUSED_PORT = 1;
  * @param labels labels of all alerts that go to Alertmanager; without them, there is no Alertmanager
  * @see https://prometheus.io/docs/prometheus/2.42/configuration/configuration/
  */
-export function prometheusConfig(tasks: readonly MonitoredTask[], labels?: Record<string, string>): object {
+export function prometheusConfig(tasks: readonly NamedTask[], labels?: Record<string, string>): object {
   // One on a lost agent must not hold up the alerts for the other.
   const alertmanagers = [{ dns_sd_configs: lookUp(ALERTS_TASK, ALERTMANAGER_PORT), timeout: "3s" }];
   return {
@@ -51,7 +51,7 @@ export function prometheusConfig(tasks: readonly MonitoredTask[], labels?: Recor
 }
 
 /** Prometheus counts the replicas that it finds, even if it drops them because they have no metrics. */
-function scrapeConfig({ taskName, metricsPort, fixedAddress }: MonitoredTask): object {
+function scrapeConfig({ taskName, metricsPort, fixedAddress }: NamedTask): object {
   return {
     job_name: taskName,
     dns_sd_configs: lookUp(fixedAddress ? `tasks.${taskName}` : taskName, metricsPort ?? UNUSED_PORT),

@@ -3,7 +3,7 @@ import { ValidationError } from "../errors";
 import { deterministicGzip } from "../machine/cloud-config";
 import { validateTaskName } from "../task/properties/text-checks";
 import { shellWord } from "../contracts/shell-word";
-import type { MonitoredTask } from "./monitoring-props";
+import type { NamedTask } from "./monitoring-props";
 import type { OwnTask } from "./own-tasks";
 import { plural } from "../contracts/plural";
 import { validateWholeNumber } from "../private/value-checks";
@@ -12,7 +12,7 @@ import { validateWholeNumber } from "../private/value-checks";
 const MOST_BYTES = 115_000;
 
 /** Refuses tasks with which Prometheus would not start, or would find nothing. */
-export function validateTasks(scope: IConstruct, tasks: readonly MonitoredTask[]): void {
+export function validateTasks(scope: IConstruct, tasks: readonly NamedTask[]): void {
   const names = tasks.map(({ taskName }) => taskName);
   for (const { taskName, copies = 1, metricsPort = 1 } of tasks) {
     validateTaskName(scope, taskName);

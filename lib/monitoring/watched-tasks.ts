@@ -1,9 +1,9 @@
 import { leastReplicas } from "../task/properties/task-autoscaling";
 import type { TaskSettings } from "../task/properties/task-rules";
-import type { MonitoredTask } from "./monitoring-props";
+import type { NamedTask } from "./monitoring-props";
 
 /** A task with all that the rules need to know about it. */
-export interface WatchedTask extends MonitoredTask {
+export interface WatchedTask extends NamedTask {
   readonly copies: number;
   /** Whether its replicas stay ended once they exit with 0. */
   readonly mayComplete?: boolean;
@@ -19,7 +19,7 @@ export interface WatchedTask extends MonitoredTask {
  * @param specs the tasks of this stack; others may be in another one
  */
 export function watchedTasks(
-  tasks: readonly MonitoredTask[],
+  tasks: readonly NamedTask[],
   specs: readonly Pick<TaskSettings, "taskName" | "replicas" | "autoscaling" | "links" | "mayComplete">[],
 ): WatchedTask[] {
   const names = tasks.map(({ taskName }) => taskName);

@@ -86,7 +86,7 @@ function given(kind: PropertyKind, value: unknown): string {
   if (value === undefined) return "nothing";
   if (kind === "object" && typeof value === "string") return "a string";
   if (Array.isArray(value) && value.some((entry) => Construct.isConstruct(entry)))
-    return "a list with a construct; give its name";
+    return "a list with a construct of another kind";
   return Array.isArray(value) || !isObject(value) ? JSON.stringify(value) : "an object";
 }
 

@@ -10,6 +10,8 @@ import { localProvisioner } from "../ssh/provisioner";
 import { ApplicationUpdate } from "../deployment/application-update";
 import { generationTrigger, installOnLaunchers, PRESERVE_GENERATION } from "../deployment/installation";
 import { launcherTriggers } from "../deployment/launcher-access";
+import type { IMesosCluster } from "../task/i-mesos-cluster";
+import type { IMesosTask } from "../task/i-mesos-task";
 import { withMounts } from "../task/definition/mount-info";
 import { markedSpec, withLazyTexts } from "../task/definition/spec-record";
 import { TASK_DOMAIN } from "../contracts/task-domain";
@@ -35,7 +37,7 @@ import { withSecretHashes } from "../deployment/terraform-secrets";
 import { firstUrl, type Site, sitesOf } from "../deployment/urls";
 
 /** A container on Mesos, started by `mesos-execute` and kept running by the launchers on the masters. */
-export class MesosTask extends Construct implements ITerraformDependable {
+export class MesosTask extends Construct implements IMesosTask, ITerraformDependable {
   /** Name of the task. */
   public readonly taskName: string;
   /** Name in DNS under which other tasks reach it: `<taskName>.mesos-executeinstance.weave.local`. */
@@ -46,6 +48,8 @@ export class MesosTask extends Construct implements ITerraformDependable {
    * @internal
    */
   public readonly _image: string;
+  /** @internal */
+  public readonly _cluster: IMesosCluster;
 
   /**
    * Its routes, and its sites at its own ports 80 and 443.
@@ -69,6 +73,7 @@ export class MesosTask extends Construct implements ITerraformDependable {
     [this.#props, this.#task, this.#spec] = [props, task, specOf(this, task)];
     this.taskName = props.taskName;
     this.hostName = `${props.taskName}.${TASK_DOMAIN}`;
+    this._cluster = props.cluster;
     this._image = task.image;
     this.#listens = listenedPorts(task);
     this._sites = sitesOf(task);

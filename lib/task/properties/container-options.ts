@@ -1,5 +1,6 @@
 import type { ITerraformDependable } from "cdktf";
 import type { IMesosCluster } from "../i-mesos-cluster";
+import type { IMesosJob, IMesosTask } from "../i-mesos-task";
 import type { LimitOptions } from "./limit-options";
 import type { MountOptions } from "./mount-options";
 import type { NameOptions } from "./name-options";
@@ -137,33 +138,33 @@ export interface ContainerOptions
    */
   readonly agentGroup?: string;
   /**
-   * Names of jobs that run in a deploy, such as a migration. A deploy starts or updates this task only after they have succeeded.
+   * Jobs that run in a deploy, such as a migration, or their names. A deploy starts or updates this task only after they have succeeded.
    *
    * @default - none
    */
-  readonly startAfterJobs?: string[];
+  readonly startAfterJobs?: (string | IMesosJob)[];
   /**
-   * Names of tasks that must run, and be healthy, before a deploy starts or updates this one. It needs no link to them.
+   * Tasks that must run, and be healthy, before a deploy starts or updates this one, or their names. It needs no link to them.
    *
    * @default - none
    */
-  readonly startAfterTasks?: string[];
+  readonly startAfterTasks?: (string | IMesosTask)[];
   /**
-   * Resources, data sources and modules that a deploy completes before it starts or updates this task. Neither a change of this list nor
-   * of its entries restarts the task.
+   * Resources, data sources, modules, tasks, jobs and applications that a deploy completes before it starts or updates this task. Neither a
+   * change of this list nor of its entries restarts the task.
    *
    * @default - none
    */
   readonly dependsOn?: ITerraformDependable[];
   /**
-   * Names of tasks and jobs with which this one restarts. It must also start after them, as by `startAfterTasks`.
+   * Tasks and jobs with which this one restarts, or their names. It must also start after them, as by `startAfterTasks`.
    *
    * A deploy that updates one of them then updates this task, or runs this job. The command `restart` also restarts the tasks that
    * follow a task. A crash restarts no other task: for that, see `restartAfter` of a link.
    *
    * @default - none
    */
-  readonly restartWith?: string[];
+  readonly restartWith?: (string | IMesosTask | IMesosJob)[];
   /**
    * Whether the data in its image's `VOLUME` outlives each replica or run, where no other mount has it. `false` declares that data
    * disposable.

@@ -1,40 +1,42 @@
 /** Keeps the tasks of an environment apart from those of others on the same cluster. */
 import { Construct } from "constructs";
 import { declaredName, guestOn, nameOn, requireOwnName } from "../../private/environments";
-import { invalid } from "../../private/value-checks";
+import { invalid, known } from "../../private/value-checks";
 import type { MesosTaskProps } from "./mesos-task-props";
+import { ORDER_LISTS, taskNameOf, type WithNames } from "./task-names";
 import type { CompleteTask } from "./task-rules";
 
 const DECLARED = ["taskName", "jobName", "application"] as const;
-const MENTIONED = ["startAfterJobs", "startAfterTasks", "restartWith"] as const;
 
-type Names = Pick<MesosTaskProps, "cluster" | "links" | (typeof MENTIONED)[number]> &
+type Names = Pick<MesosTaskProps, "cluster" | "links" | (typeof ORDER_LISTS)[number]> &
   Partial<Record<(typeof DECLARED)[number], string>>;
 
 /**
  * The props of a task or a job, with the names that it and the tasks that it mentions have on its cluster. Values of the wrong kind stay.
  *
- * @throws ValidationError if production takes a name that belongs to another environment
+ * @throws ValidationError if production takes a name that belongs to another environment, or as `taskNameOf` does
  */
-export function withOwnNames<Props extends Names>(scope: Construct, props: Props): Props {
+export function withOwnNames<Props extends Names>(scope: Construct, props: Props): WithNames<Props> {
   const { cluster, links } = props ?? {};
-  if (!Construct.isConstruct(cluster)) return props;
+  if (!Construct.isConstruct(cluster)) return props as WithNames<Props>;
   const declared = DECLARED.flatMap((key) => {
     const name = props[key];
     return name === undefined ? [] : [[key, declaredName(scope, cluster, key, name)]];
   });
-  if (guestOn(cluster) === undefined) return props;
-  const own = (name: string) => nameOn(cluster, name);
-  const mentioned = MENTIONED.flatMap((key) =>
-    Array.isArray(props[key]) ? [[key, props[key].map(own)]] : [],
+  const own = (property: string, task: unknown) =>
+    nameOn(cluster, taskNameOf(scope, cluster, property, task));
+  const mentioned = ORDER_LISTS.flatMap((key) =>
+    Array.isArray(known(props[key])) ? [[key, props[key]?.map((task) => own(key, task))]] : [],
   );
   return {
     ...props,
     ...Object.fromEntries([...declared, ...mentioned]),
     ...(Array.isArray(links) && {
-      links: links.map((link) => link && { ...link, taskName: own(link.taskName) }),
+      links: links.map((link) =>
+        link?.taskName ? { ...link, taskName: own("links", link.taskName) } : link,
+      ),
     }),
-  } as Props;
+  } as WithNames<Props>;
 }
 
 /** @throws ValidationError if a task on a shared cluster could get production's requests */

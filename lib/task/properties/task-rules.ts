@@ -16,6 +16,7 @@ import { validatePublishedPorts } from "./published-port-checks";
 import { validateRoutes } from "./route-checks";
 import { validateAutoscaling } from "./task-autoscaling";
 import { validateLinkedPorts } from "./task-link";
+import type { WithNames } from "./task-names";
 import { validateSecrets } from "./task-secret";
 import { validateDataFolders, validateVolumes } from "./task-volume";
 import {
@@ -58,7 +59,7 @@ export interface TaskRule<Value> {
 
 /** A rule for each property. Exactly those that are not optional are required. */
 type TaskRules = {
-  readonly [Name in keyof Required<MesosTaskProps>]: TaskRule<Required<MesosTaskProps>[Name]> &
+  readonly [Name in keyof Required<MesosTaskProps>]: TaskRule<Required<WithNames<MesosTaskProps>>[Name]> &
     (undefined extends MesosTaskProps[Name]
       ? { readonly isRequired?: never }
       : { readonly isRequired: true });
@@ -172,7 +173,7 @@ type Defaulted = {
 }[keyof Rules];
 
 /** The props of a task with defaults applied, and the content of its `files`. */
-export type CompleteTask = MesosTaskProps &
+export type CompleteTask = WithNames<MesosTaskProps> &
   Pick<TaskVersion, "restart" | "secretsHash" | "uploads" | "follows"> &
   Required<Pick<MesosTaskProps, Defaulted>> & {
     readonly archive?: FilesArchive;

@@ -3,6 +3,8 @@ import { Construct } from "constructs";
 import { checkedProps } from "../../private/checked-props";
 import { fqnOf } from "../../private/dependable";
 import { allowTo } from "../../deployment/connections";
+import type { IMesosCluster } from "../../task/i-mesos-cluster";
+import type { IMesosJob } from "../../task/i-mesos-task";
 import { withOwnNames } from "../../task/properties/environment-rules";
 import { TaskRegistry } from "../../deployment/task-registry";
 import { withImageVolumes } from "../image-volumes/task-store";
@@ -16,13 +18,15 @@ import type { MesosJobProps } from "./mesos-job-props";
 import { withSecretHashes } from "../../deployment/terraform-secrets";
 
 /** A container on Mesos that runs to its end: on a schedule, in a deploy, or by hand. It never has two runs at the same time. */
-export class MesosJob extends Construct implements ITerraformDependable {
+export class MesosJob extends Construct implements IMesosJob, ITerraformDependable {
   /** Name of the job. */
   public readonly jobName: string;
   /** For cdktf: an element with the job in `dependsOn` waits until its run in the deploy has succeeded, or else until it is installed. */
   public readonly fqn: string;
   /** @internal */
   public readonly _image: string;
+  /** @internal */
+  public readonly _cluster: IMesosCluster;
 
   readonly #task: CompleteTask;
   readonly #update: () => void;
@@ -43,6 +47,7 @@ export class MesosJob extends Construct implements ITerraformDependable {
     this.#update = () => redefine(spec());
     this.jobName = props.jobName;
     this.fqn = fqnOf(this);
+    this._cluster = props.cluster;
     this._image = job.task.image;
   }
 

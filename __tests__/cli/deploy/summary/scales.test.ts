@@ -2,14 +2,14 @@ import { resourcesOf } from "../../../../cli/deploy/summary/changes";
 import { writeScale } from "../../../../machines/launcher/model/scale";
 import { MesosTask } from "../../../../lib/workloads/mesos-task";
 import { renderServiceSpec } from "../../../../lib/task/definition/render-spec";
-import type { MesosTaskProps } from "../../../../lib/task/properties/mesos-task-props";
+import type { TaskSettings } from "../../../../lib/task/properties/task-rules";
 import { scaledByHand } from "../../../../cli/deploy/summary/scales";
 import { importedCluster } from "../../../support/stacks";
 import { testTask } from "../../../support/task-spec";
 import { itemsOf, planOf, synthesized } from "./plans";
 import { TestMaster } from "./test-master";
 
-type Props = Partial<MesosTaskProps>;
+type Props = Partial<TaskSettings>;
 
 const web = (props: Props) =>
   synthesized(
