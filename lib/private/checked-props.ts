@@ -2,6 +2,7 @@
 import { type IResolvable, LazyBase, Token, Tokenization } from "cdktf";
 import { Construct, type IConstruct } from "constructs";
 import { PropertyError, ValidationError } from "../errors";
+import { guardFromAspects } from "./aspect-guard";
 import { misspeltName, mistypedName } from "./misspelt-key";
 import { hasToken, partsOf, refuseBrokenTokens } from "./placeholders";
 import { validateKind } from "./property-kinds";
@@ -37,19 +38,21 @@ export function ownProps<Props extends object>(props: Props): Props {
 
 /**
  * Checks the names and the tokens in props, at every depth. `tsx` runs a program without a check of its types, and even `tsc` does not
- * check an object that is spread into another.
+ * check an object that is spread into another. Every constructor comes here, so this also guards the construct from aspects.
  *
  * @param prefix path of the object in the props, like `healthCheck.`
  * @returns the props, or a copy in which `Token.isUnresolved` finds every token of a text, and `Fn` can take each of them
  * @throws ValidationError for an unknown property, unless a subclass has added it, and for a token that cannot work in its place
  */
 export function checkedProps<Props>(scope: IConstruct, struct: Struct, props: Props, prefix = ""): Props {
+  const isOfConstruct = prefix === "" && /(?:Props|Attributes)$/.test(struct);
+  if (isOfConstruct) guardFromAspects(scope);
   // A value of the wrong kind has its own error.
   if (!isPlain(props) || Array.isArray(props) || own.has(props)) return props;
   const types = new Map(
     PROPERTY_NAMES[struct].split(" ").map((one) => one.split(":") as [string, string | undefined]),
   );
-  const isOfSubclass = prefix === "" && struct.endsWith("Props") && isSubclass(scope);
+  const isOfSubclass = isOfConstruct && isSubclass(scope);
   return withMembers(
     isOfSubclass ? withoutOwn(scope, struct, props, [...types.keys()]) : props,
     (name, value) => {

@@ -1,5 +1,6 @@
 import { type TerraformMetaArguments, TerraformResource } from "cdktf";
 import type { Construct } from "constructs";
+import { guardFromAspects } from "./aspect-guard";
 import { refuseLeftPlaceholders } from "./placeholders";
 import { refuseHcl } from "./refuse-hcl";
 
@@ -29,6 +30,8 @@ export class TerraformData extends TerraformResource {
     // Ours carry conditions or provisioners, and every cluster has some.
     refuseHcl(this);
     refuseLeftPlaceholders(this);
+    // Some belong to the stack, and not to one of our constructs.
+    guardFromAspects(this);
   }
 
   protected override synthesizeAttributes(): Record<string, unknown> {
