@@ -96,7 +96,7 @@ describe("MesosTask with secrets that AWS keeps", () => {
   ])("accepts %s, which a service of AWS has named", (id) => {
     const { stack, resource } = task({ A: TaskSecret.fromSecretsManager(id) }, ROLE);
 
-    expect(readTemplate(definitionsOf(resource))).toContain(`"name":"secretsmanager:${id}"`);
+    expect(definitionsOf(resource)).toContain(`"name":"secretsmanager:${id}"`);
     expect(Object.values(resourcesById(stack, IamRolePolicy))[0]?.policy).toContain(id);
   });
 

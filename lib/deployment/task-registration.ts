@@ -26,6 +26,7 @@ import { childOf } from "../private/shared-children";
 import { type TaskSpec } from "../contracts/task-spec";
 import { awaitedBy } from "../task/properties/task-link";
 import { useUploads } from "../task/volumes/uploads/upload-users";
+import { awaitSecretValues } from "./stored-secrets";
 import { limitSecrets } from "./terraform-secrets";
 
 /** The resources of a task. A service has one for all three purposes. */
@@ -91,6 +92,7 @@ export function connectTask(
   prepareFor(registry, task, installed);
   useRole(scope, registry, task, installed);
   limitSecrets(scope, installed, task);
+  awaitSecretValues(scope, task, installed);
   registry.policies.add(scope, task, installed);
   awaitLazyTexts(scope, task, spec, version);
   atSynth(scope, () => refuseSensitiveValues(scope, version.triggersInput ?? {}));

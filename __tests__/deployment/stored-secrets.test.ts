@@ -1,0 +1,107 @@
+import { DbInstance } from "@cdktf/provider-aws/lib/db-instance";
+import { SecretsmanagerSecret } from "@cdktf/provider-aws/lib/secretsmanager-secret";
+import { SecretsmanagerSecretVersion } from "@cdktf/provider-aws/lib/secretsmanager-secret-version";
+import { SsmParameter } from "@cdktf/provider-aws/lib/ssm-parameter";
+import { type TerraformResource, type TerraformStack, Testing } from "cdktf";
+
+import { dependenciesOf, withNeeds } from "../../cli/deploy/part/dependencies";
+import type { Template } from "../../client/stacks/template";
+import { MesosJob, MesosTask, type MesosTaskProps, TaskSecret } from "../../lib";
+import { importedCluster, testStack } from "../support/stacks";
+import type { Block } from "../support/template";
+
+const [WEB, VALUE] = ["null_resource.Web_3C8945DB", "aws_secretsmanager_secret_version.Value"];
+const ARN = "arn:aws:secretsmanager:eu-west-1:123456789012:secret:payments/api-a1B2c3";
+const { fromParameter, fromSecretsManager } = TaskSecret;
+
+function common(stack: TerraformStack, A: TaskSecret) {
+  const cluster = importedCluster(stack, { masterRoleArn: "arn:aws:iam::123456789012:role/masters" });
+  return { cluster, image: "app:1", secrets: { A } };
+}
+
+function task(stack: TerraformStack, secret: TaskSecret, more: Partial<MesosTaskProps> = {}): MesosTask {
+  return new MesosTask(stack, "Web", { ...common(stack, secret), taskName: "web", ...more });
+}
+
+/** The addresses for which a resource waits. */
+function needsOf(stack: TerraformStack, address: string): string[] {
+  const all = dependenciesOf(JSON.parse(Testing.synth(stack)) as Template);
+  return [...withNeeds(all, all.get(address) ?? [])];
+}
+
+describe("a task whose secret a resource of its stack writes", () => {
+  type Id = (secret: SecretsmanagerSecret) => string;
+
+  it.each<[string, Id, Id]>([
+    ["two attributes", ({ arn }) => arn, ({ id }) => id],
+    ["a name and an attribute", () => "payments/api", ({ id }) => id],
+    ["an attribute and a name", ({ arn }) => arn, () => "payments/api"],
+    ["an ARN and a name", () => ARN, () => "payments/api"],
+  ])("waits for that version and no other, if they have %s", (_, ofTask, ofVersion) => {
+    const stack = testStack();
+    const secret = new SecretsmanagerSecret(stack, "Secret", { name: "payments/api" });
+    task(stack, fromSecretsManager(ofTask(secret)));
+    new SecretsmanagerSecretVersion(stack, "Value", { secretId: ofVersion(secret) });
+    new SecretsmanagerSecretVersion(stack, "Other", { secretId: "payments/other" });
+
+    expect(needsOf(stack, WEB).filter((one) => one.includes("_version."))).toEqual([VALUE]);
+  });
+
+  it("waits for a parameter, also as a job, and with a secret that is added later", () => {
+    const stack = testStack();
+    const job = new MesosJob(stack, "Job", { ...common(stack, fromParameter("/first")), jobName: "job" });
+    job.addSecret("B", fromParameter("/second"));
+    for (const id of ["first", "second", "other"])
+      new SsmParameter(stack, id, { name: `/${id}`, type: "SecureString" });
+    const needs = needsOf(
+      stack,
+      `null_resource.${(job.node.defaultChild as TerraformResource).friendlyUniqueId}`,
+    );
+
+    expect(needs.filter((one) => one.startsWith("aws_ssm"))).toEqual([
+      "aws_ssm_parameter.first",
+      "aws_ssm_parameter.second",
+    ]);
+  });
+
+  it("does not wait for one that waits for the task", () => {
+    const stack = testStack();
+    const dependsOn = [task(stack, fromSecretsManager("payments/api"))];
+    new SecretsmanagerSecretVersion(stack, "Value", { secretId: "payments/api", dependsOn });
+
+    expect(needsOf(stack, WEB)).not.toContain(VALUE);
+  });
+});
+
+// __tests__/real-provider/aspects.cluster.ts rotates one.
+describe("a secret that RDS rotates", () => {
+  const LOOKUP = /^data\.aws_secretsmanager_secret_versions\./;
+  const ofDatabase = (stack: TerraformStack) =>
+    new DbInstance(stack, "Db", { instanceClass: "db.t4g.micro" }).masterUserSecret.get(0).secretArn;
+
+  it.each<[string, (stack: TerraformStack) => string]>([
+    ["the database's attribute", ofDatabase],
+    ["its name", () => "rds!db-0a1b"],
+  ])("adds its version to that of a service, if it is given by %s", (_, id) => {
+    const stack = testStack();
+    task(stack, fromSecretsManager(id(stack), { field: "password" }), { secretsVersion: "2" }).addEnvironment(
+      "B",
+      "1",
+    );
+    const template: Block = JSON.parse(Testing.synth(stack));
+    const all = dependenciesOf(template);
+    const triggers = JSON.stringify(template.resource.null_resource.Web_3C8945DB.triggers);
+    const needs = [...withNeeds(all, triggers.match(/local\.\w+/g) ?? [])];
+
+    expect(needs.filter((one) => LOOKUP.test(one))).toHaveLength(1);
+    expect(template.data.aws_secretsmanager_secret_version).toBeUndefined();
+  });
+
+  it("is not looked up for a job, which reads it in each run, and neither are other secrets", () => {
+    const [one, other] = [testStack(), testStack()];
+    new MesosJob(one, "Job", { ...common(one, fromSecretsManager(ofDatabase(one))), jobName: "job" });
+    task(other, fromSecretsManager(ARN));
+
+    expect(Testing.synth(one) + Testing.synth(other)).not.toContain("secret_versions");
+  });
+});
