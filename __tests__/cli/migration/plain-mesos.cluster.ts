@@ -7,6 +7,7 @@ import {
   type RehearsedProject,
   startRehearsedProject,
 } from "../../../simulation/rehearsal/rehearsed-project";
+import { runningTasks } from "../../cycle/running-tasks";
 import { describeTerraform } from "../../support/terraform";
 import { linkModules } from "../../simulation/rehearsal/small-project";
 
@@ -18,8 +19,8 @@ import { App, TerraformStack } from "cdktf";
 import { MesosCluster, MesosTask } from "cdktf-mesos";
 
 const app = new App();
-// Nothing in the program shows that the two share their cluster, as with two projects.
-for (const name of ["first", "second"]) {
+// Nothing in the program shows that they share their cluster, as with several projects.
+for (const name of ["first", "second", "third"]) {
   const stack = new TerraformStack(app, name);
   new NullProvider(stack, "Null");
   const cluster = MesosCluster.fromAttributes(stack, "Mesos", {
@@ -69,6 +70,7 @@ for (const release of ["c8bdaba4", "62b1d828"])
           "deploy",
           "first",
           "second",
+          "third",
           "--auto-approve",
           "--skip-provider-lock",
           "--parallelism=1",
@@ -83,6 +85,17 @@ for (const release of ["c8bdaba4", "62b1d828"])
     afterAll(async () => {
       await project.close();
       fs.rmSync(directory, { recursive: true, force: true });
+    });
+
+    it("lets destroy remove a stack without a migration, and the other stacks' tasks go on", async () => {
+      const { code, output } = await command("destroy", "third", "--auto-approve");
+      const file = join(project.project, "main.ts");
+      fs.writeFileSync(file, fs.readFileSync(file, "utf8").replace(', "third"', ""));
+
+      expect({ code, output }).toMatchObject({ code: 0 });
+      expect(project.state("third").resources).toEqual([]);
+      const running = await runningTasks(project.account);
+      expect(Object.keys(running).sort()).toEqual(["first-1", "second-1"]);
     });
 
     it("has its plan shown by diff", async () => {
