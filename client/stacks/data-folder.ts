@@ -20,9 +20,9 @@ export const BACKEND_RECORD = "terraform.tfstate";
 const OURS = "cdktf-mesos";
 
 /** Folder in which `terraform init` keeps its data for the stack in a folder. */
-export function dataFolder(folder: string, env = process.env): string {
+export function dataFolder(folder: string): string {
   const stack = path.resolve(folder);
-  const named = namedFolder(stack, env);
+  const named = namedFolder(stack, process.env);
   if (named.startsWith(`${stack}${path.sep}`) || !hasStack(stack)) return named;
   const real = fs.realpathSync(stack);
   const id = sha256(real).slice(0, 8);

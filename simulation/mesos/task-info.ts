@@ -1,3 +1,4 @@
+import { isObject } from "../../lib/contracts/attempt";
 import { jsonType } from "./json-value";
 import { MESSAGES } from "./messages";
 import { amount, parseResources, Resources, resourcesOf, type TaskResource } from "./resources";
@@ -296,8 +297,4 @@ function missingFields(value: unknown, message: Message, prefix: string): string
       missingFields(item, type, repeated ? `${path}[${index}].` : `${path}.`),
     );
   });
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return jsonType(value) === "object";
 }

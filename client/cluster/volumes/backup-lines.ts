@@ -6,12 +6,12 @@ import { EMPTY, type Identity, identityIn, tagValue, UNTAGGED } from "./backup-c
 import type { Backup } from "./restic";
 
 /** One line with the id, the age, the size and the origin of a backup. */
-export function describeBackup(backup: Backup, now = Date.now()): string {
+export function describeBackup(backup: Backup): string {
   const name = `${backup.hostname}${backup.paths.join().replace(/\.tar$/, "")}`;
   // At the end of a sentence, "started empty" would read as if the restored volume were empty.
   const origin = identityIn(backup).id === UNTAGGED ? "" : `, from ${originOf(backup, undefined, "")}`;
   return printable(
-    `${backup.short_id} of ${name}, made ${describeTime(backup.time, now)}, ${sizeOf(backup)}${origin}`,
+    `${backup.short_id} of ${name}, made ${describeTime(backup.time)}, ${sizeOf(backup)}${origin}`,
   );
 }
 
@@ -21,15 +21,10 @@ export function describeTime(time: string, now = Date.now()): string {
 }
 
 /** A table of backups, with a star at the chosen one. */
-export function backupTable(
-  backups: readonly Backup[],
-  current?: Identity,
-  chosen?: Backup,
-  now = Date.now(),
-): string[] {
+export function backupTable(backups: readonly Backup[], current?: Identity, chosen?: Backup): string[] {
   const rows = backups.map((one) => [
     `${one.short_id}${one === chosen ? " *" : ""}`,
-    ...[minuteOf(one.time), ageOf(one.time, now), sizeOf(one)],
+    ...[minuteOf(one.time), ageOf(one.time, Date.now()), sizeOf(one)],
     ...[one.hostname, tagValue(one, "scheduled") ?? "hand", originOf(one, current)].map(printable),
   ]);
   return textTable(["backup", "made", "age", "size", "cluster", "by", "origin"], rows);
