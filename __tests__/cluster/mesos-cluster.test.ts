@@ -5,7 +5,7 @@ import { Instance } from "@cdktf/provider-aws/lib/instance";
 import { NetworkInterface } from "@cdktf/provider-aws/lib/network-interface";
 import { RouteTableAssociation } from "@cdktf/provider-aws/lib/route-table-association";
 import { Subnet } from "@cdktf/provider-aws/lib/subnet";
-import { TerraformOutput, type TerraformStack } from "cdktf";
+import { Lazy, TerraformOutput, type TerraformStack } from "cdktf";
 
 import { MachineImage } from "../../lib/machine/machine-image";
 import type { MesosClusterProps } from "../../lib/cluster/aws/cluster-props";
@@ -220,6 +220,21 @@ describe("MesosCluster", () => {
           ],
         },
       ]);
+    });
+
+    it("are replaced only with the VPC of their group, also if the core resolves triggers without braces", () => {
+      const own = testStack();
+      const instances = testCluster(own)
+        .node.findAll()
+        .filter((one) => one instanceof Instance);
+      const [trigger] = instances.flatMap(({ lifecycle }) => lifecycle?.replaceTriggeredBy ?? []);
+      // CDK Terrain does this from 0.25.1 on.
+      const value = Lazy.anyValue({ produce: (context) => ((context.suppressBraces = true), trigger) });
+      new TerraformOutput(own, "Trigger", { value, staticId: true });
+
+      expect(configurationOf(own).output).toMatchObject({
+        Trigger: { value: expect.stringMatching(/^aws_security_group\.\w+\.vpc_id$/) },
+      });
     });
 
     it("include agents with the expected arguments", () => {

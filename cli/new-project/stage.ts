@@ -3,6 +3,7 @@ import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { basename, join } from "node:path";
 import { isStray } from "../../lib/contracts/stray-files";
 import { readJson, type Versions, writeJson } from "./json-file";
+import { redirectCoreImports } from "./core-imports";
 
 /** Documents that are published with the code. */
 export const DOCUMENTS = ["README.md", "LICENSE", "CHANGELOG.md"];
@@ -51,10 +52,11 @@ export function stageSources(repository: string, stage: string): void {
 }
 
 /**
- * Adds the commands and their dependencies to a compiled library, which makes it the package for npm. The packages for other
- * languages are made without them.
+ * Adds the commands and their dependencies to a compiled library, and lets it work with CDK Terrain. That makes it the package for
+ * npm. The packages for other languages are made without both.
  */
 export function addCommands(repository: string, stage: string): void {
+  redirectCoreImports(join(stage, "lib"));
   copyFolders(repository, stage, COMMAND_FOLDERS);
   const { bin, dependencies } = readJson<Manifest>(join(repository, "package.json"));
   const file = join(stage, "package.json");

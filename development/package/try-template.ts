@@ -8,9 +8,10 @@ import { planStack, QUIET } from "./simulated-cloud";
 import { REPOSITORY } from "../repository";
 
 /** Answers to the questions of `cdktf init`. */
-const ANSWERS = "--project-name=payments --project-description=trial --enable-crash-reporting=false";
+export const ANSWERS = "--project-name=payments --project-description=trial --enable-crash-reporting=false";
 
-const TEST = `import { TerraformStack, Testing } from "cdktf";
+/** A unit test for the template's Jest. */
+export const TEST = `import { TerraformStack, Testing } from "cdktf";
 import { HostCluster } from "cdktf-mesos";
 
 it("synthesizes a cluster", () => {

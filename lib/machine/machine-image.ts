@@ -91,7 +91,7 @@ function lookUp(scope: Construct, publishers: Publishers, name: string): string 
   const { partition } = new DataAwsPartition(scope, "Partition");
   return new DataAwsAmi(scope, "Image", {
     mostRecent: true,
-    owners: [Token.asString(Fn.lookup(publishers, partition, ""))],
+    owners: [Token.asString(Fn.lookup(publishers, partition))],
     filter: [
       { name: "name", values: [name] },
       { name: "architecture", values: ["x86_64"] },

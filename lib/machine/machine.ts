@@ -152,7 +152,10 @@ export class Machine extends Construct {
  * then it is replaced.
  */
 function vpcOf(securityGroupId: string): string {
-  const produce = (context: IResolveContext) =>
-    String(context.resolve(securityGroupId)).replace(/^\$\{(.+)\.id\}$/, "$1.vpc_id");
+  const produce = (context: IResolveContext) => {
+    // cdktf resolves this list with braces, and CDK Terrain without them.
+    context.suppressBraces = true;
+    return String(context.resolve(securityGroupId)).replace(/\.id$/, ".vpc_id");
+  };
   return Lazy.stringValue({ produce });
 }

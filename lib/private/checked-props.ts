@@ -7,6 +7,7 @@ import { misspeltName, mistypedName } from "./misspelt-key";
 import { hasToken, partsOf, refuseBrokenTokens } from "./placeholders";
 import { validateKind } from "./property-kinds";
 import { PROPERTY_NAMES } from "./property-names";
+import { refuseSecondCore } from "./second-core";
 import { terraformLiteral } from "./terraform-literal";
 import { invalid, validateKnownList } from "./value-checks";
 
@@ -45,6 +46,7 @@ export function ownProps<Props extends object>(props: Props): Props {
  * @throws ValidationError for an unknown property, unless a subclass has added it, and for a token that cannot work in its place
  */
 export function checkedProps<Props>(scope: IConstruct, struct: Struct, props: Props, prefix = ""): Props {
+  refuseSecondCore(scope);
   const isOfConstruct = prefix === "" && /(?:Props|Attributes)$/.test(struct);
   if (isOfConstruct) guardFromAspects(scope);
   // A value of the wrong kind has its own error.

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join, resolve } from "node:path";
+import { attempt } from "../../../lib/contracts/attempt";
 
 /** A provider whose types are known from the bindings installed for it. */
 export type ProviderName = "aws" | "null";
@@ -14,14 +15,15 @@ export class Bindings {
 
   /**
    * @param provider the provider they are for
-   * @param directory folder from which `@cdktf/provider-…` is looked up, as `require` would from there
+   * @param directory folder from which `@cdktn/provider-…` or `@cdktf/provider-…` is looked up, as `require` would from there
    * @throws when they are not installed there
    */
   constructor(
     public readonly provider: ProviderName,
     directory: string,
   ) {
-    this.libDirectory = join(packageDirectory(`@cdktf/provider-${provider}`, directory), "lib");
+    const ofTerrain = attempt(() => packageDirectory(`@cdktn/provider-${provider}`, directory));
+    this.libDirectory = join(ofTerrain ?? packageDirectory(`@cdktf/provider-${provider}`, directory), "lib");
   }
 
   /** Whether the bindings have this type. */
