@@ -406,12 +406,14 @@ describe("MesosCluster", () => {
           {
             host: "${aws_eip.Cluster_Masters_Master1_Address_5774613C.public_ip}",
             instanceId: "${aws_instance.Cluster_Masters_Master1_Machine_F7169687.id}",
+            name: "master-1",
           },
         ],
         agents: [
           {
             host: "${aws_instance.Cluster_Agents_Agent1_701C7305.public_ip}",
             instanceId: "${aws_instance.Cluster_Agents_Agent1_701C7305.id}",
+            name: "agent-1",
           },
         ],
         agentAddresses: ["${aws_instance.Cluster_Agents_Agent1_701C7305.private_ip}"],
