@@ -18,7 +18,7 @@ it("refuses an App of another copy of the core, and names the fix", () => {
   const stack = new other.TerraformStack(other.Testing.app(), "test");
 
   expect(() => cluster(stack)).toThrow(
-    /^test\/Hosts: this program's App comes from another copy of cdktf or CDK Terrain .*npm install @cdktn\/provider-aws/,
+    /^test\/Hosts: this program's App comes from another copy of cdktf or CDK Terrain .*npm install cdktn/,
   );
 });
 

@@ -76,10 +76,8 @@ function synthesized(example: string, project: string, adapt: (program: string) 
   return Object.fromEntries(names.map((name) => [name, contentOf(name)]));
 }
 
-/** The core and the bindings write their own versions into a stack. */
+/** The core and the bindings describe themselves in a stack, with their own versions. */
 function withoutVersions(key: string, value: unknown): unknown {
   const { source, stackName } = (value ?? {}) as { source?: unknown; stackName?: unknown };
-  const hasVersion =
-    (key === "aws" && source !== undefined) || (key === "metadata" && stackName !== undefined);
-  return hasVersion ? { ...(value as object), version: undefined } : value;
+  return (key === "aws" && source) || (key === "metadata" && stackName) ? undefined : value;
 }

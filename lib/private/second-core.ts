@@ -7,8 +7,8 @@ import { atSynth } from "./synth-output";
 const checked = new WeakSet<IConstruct>();
 
 const FIX = IS_TERRAIN
-  ? 'the project has @cdktn/provider-aws, so import only from "cdktn" and "@cdktn/provider-…", or uninstall that package to stay with cdktf'
-  : 'for CDK Terrain, run "npm install @cdktn/provider-aws" and import only from "cdktn" and "@cdktn/provider-…". Otherwise import only from "cdktf" and "@cdktf/provider-…"';
+  ? 'package.json names cdktn, so import only from "cdktn" and "@cdktn/provider-…", or uninstall cdktn to stay with cdktf'
+  : 'import only from "cdktf" and "@cdktf/provider-…". For CDK Terrain, run "npm install cdktn", and import only from "cdktn" and "@cdktn/provider-…"';
 
 /**
  * Refuses a program with two copies of cdktf or CDK Terrain, now and at the synth. One copy does not run the Aspects of the other,

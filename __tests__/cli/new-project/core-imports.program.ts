@@ -23,9 +23,9 @@ function install(name: string, value = JSON.stringify(name)): void {
 }
 
 /** The origins of what the library loads. */
-function loaded(): unknown {
-  const args = ["--print", `JSON.stringify(require("./${LIB}/task/origins"))`];
-  return JSON.parse(execFileSync(process.execPath, args, { cwd: project, encoding: "utf8" }));
+function loaded(folder = "."): unknown {
+  const args = ["--print", `JSON.stringify(require("cdktf-mesos/lib/task/origins"))`];
+  return JSON.parse(execFileSync(process.execPath, args, { cwd: join(project, folder), encoding: "utf8" }));
 }
 
 /** @throws Error unless the library's type comes from this module */
@@ -41,7 +41,7 @@ function checkType(expected: string): void {
 beforeEach(() => {
   project = mkdtempSync(join(tmpdir(), "core-imports-"));
   for (const name of MODULES) install(name, name.includes("null") ? 'require("cdktf").origin' : undefined);
-  for (const name of ["private/core-packages", "contracts/attempt"]) {
+  for (const name of ["private/core-packages", "contracts/attempt", "contracts/text-file"]) {
     const source = readFileSync(join(__dirname, `../../../lib/${name}.ts`), "utf8");
     write(`${LIB}/${name}.js`, transformSync(source, { loader: "ts", format: "cjs" }).code);
   }
@@ -59,14 +59,28 @@ afterEach(() => rmSync(project, { recursive: true }));
 
 it("uses cdktf by default, also beside the package that cdktn's CLI brings", () => {
   install("cdktn");
+  write("package.json", JSON.stringify({ dependencies: { cdktf: "*", "cdktn-cli": "*" } }));
 
   expect(loaded()).toEqual(["cdktf", "@cdktf/provider-aws/lib/vpc", "cdktf"]);
   checkType("@cdktf/provider-aws/lib/vpc");
 });
 
-it("uses only CDK Terrain in a project with its AWS provider, also below the null provider", () => {
+it("uses CDK Terrain in a project that names it, also below a provider of cdktf", () => {
   for (const name of ["cdktn", "@cdktn/provider-aws/lib/vpc"]) install(name);
+  write("package.json", JSON.stringify({ dependencies: { cdktn: "*" } }));
 
   expect(loaded()).toEqual(["cdktn", "@cdktn/provider-aws/lib/vpc", "cdktn"]);
   checkType("@cdktn/provider-aws/lib/vpc");
+});
+
+it("follows the nearest project of a workspace", () => {
+  install("cdktn");
+  write("package.json", JSON.stringify({ devDependencies: { cdktn: "*" } }));
+  write("old/package.json", JSON.stringify({ dependencies: { cdktf: "*" } }));
+  write("new/package.json", JSON.stringify({ type: "commonjs" }));
+
+  expect([loaded("old"), loaded("new")]).toEqual([
+    expect.arrayContaining(["cdktf"]),
+    expect.not.arrayContaining(["cdktf"]),
+  ]);
 });
