@@ -85,10 +85,9 @@ export class ScalingGroup extends Construct {
     const secret = this.createSecret(`Files${number}`, `${this.config.secretName}/files-${number}`, "Files");
     const value = new AwsSecretVersion(this, `FilesValue${number}`, {
       secretId: secret.id,
-      secretStringWo: text,
       secretStringWoVersion: versionOf(text),
     });
-    return { secret, value };
+    return { secret, value: withWriteOnly(value, text) };
   }
 
   private storePasswords(secret: AwsSecret, dependsOn: ITerraformDependable[]): AwsSecretVersion {
@@ -97,15 +96,16 @@ export class ScalingGroup extends Construct {
     const fetcher = fetcherArchive();
     // Nothing that is derived from the cluster's passwords may be in the state. Other files may need other passwords.
     const version = versionOf(fetcher + files + artifactLock.version + secretsVersion);
-    return new AwsSecretVersion(this, "SecretValue", {
+    const text = Fn.jsonencode({ secrets, files: fetcher, lock: Fn.base64gzip(artifactLock.text) });
+    const value = new AwsSecretVersion(this, "SecretValue", {
       secretId: secret.id,
-      secretStringWo: Fn.jsonencode({ secrets, files: fetcher, lock: Fn.base64gzip(artifactLock.text) }),
       secretStringWoVersion: loginsHash
         ? Token.asNumber(Op.add(version, Fn.parseint(loginsHash, 36)))
         : version,
       lifecycle: registryAuth === undefined ? undefined : this.loginSizeCheck(registryAuth),
       dependsOn,
     });
+    return withWriteOnly(value, text);
   }
 
   /** Stops a plan with logins that do not fit into the secret. Only Terraform knows them. */
@@ -196,3 +196,9 @@ const PASSWORD_CHARACTERS = 1000;
 
 /** Time for which AWS waits for a machine that leaves its cluster, in seconds. */
 const LEAVING_SEC = 300;
+
+/** CDK Terrain refuses the property `secretStringWo` in a new project, which also targets versions of Terraform without it. */
+function withWriteOnly(version: AwsSecretVersion, text: string): AwsSecretVersion {
+  version.addOverride("secret_string_wo", text);
+  return version;
+}
