@@ -1,5 +1,11 @@
 /** Gives constructs the `fqn` with which cdktf writes them into `depends_on`. */
-import { Lazy, TerraformLocal, type TerraformResource, TerraformStack } from "cdktf";
+import {
+  type ITerraformDependable,
+  Lazy,
+  TerraformLocal,
+  type TerraformResource,
+  TerraformStack,
+} from "cdktf";
 import type { IConstruct } from "constructs";
 
 /** The resources that exist once a construct has done its part of a deploy. */
@@ -11,7 +17,10 @@ export function finishesWith(scope: IConstruct, resource: TerraformResource): vo
 }
 
 /** The `fqn` of a construct that stands for a resource, by default the recorded one. */
-export function fqnOf(scope: IConstruct, resource = finishing.get(scope)): string {
+export function fqnOf(
+  scope: IConstruct,
+  resource: ITerraformDependable | undefined = finishing.get(scope),
+): string {
   const { terraformResourceType, friendlyUniqueId } = resource as TerraformResource;
   return inDependsOn(scope, `${terraformResourceType}.${friendlyUniqueId}`);
 }

@@ -140,8 +140,6 @@ export class MesosCluster extends Construct implements IMesosCluster, ITerraform
    * and Weave connects all machines.
    */
   public readonly ready: ITerraformDependable[];
-  /** For cdktf: the cluster in `dependsOn` stands for `ready`. */
-  public readonly fqn: string;
   /**
    * ARN of the masters' IAM role.
    *
@@ -210,7 +208,6 @@ export class MesosCluster extends Construct implements IMesosCluster, ITerraform
 
     this.#join = this.#createJoin(options, plan, privateKey, checks);
     this.ready = [this.#join.ready];
-    this.fqn = fqnOf(this, this.#join.ready);
     const volumes = { ...plan, first: privateKey, ready: this.ready };
     this.#volumes = new CloudVolumes(this, "Volumes", volumes, this._nodes.cloudAgents);
     this._routers = this.#createRouters(options, plan);
@@ -220,6 +217,11 @@ export class MesosCluster extends Construct implements IMesosCluster, ITerraform
     preserveClusterRegion(this, options.network);
     preserveClusterAccount(this, record);
     waitFor(privateKey, [this, options.network], this.#volumes.report);
+  }
+
+  /** For cdktf: the cluster in `dependsOn` stands for `ready`. */
+  public get fqn(): string {
+    return fqnOf(this, this.ready[0]);
   }
 
   /** Number of agents, with those of groups, and with masters that run tasks. */

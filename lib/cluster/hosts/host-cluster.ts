@@ -60,8 +60,6 @@ export class HostCluster extends Construct implements IMesosCluster, ITerraformD
   public readonly sshUser: string;
   /** Dependencies for resources that need a ready cluster. */
   public readonly ready: ITerraformDependable[];
-  /** For cdktf: the cluster in `dependsOn` stands for `ready`. */
-  public readonly fqn: string;
   readonly #plan: HostPlan;
   readonly #isAlone: boolean;
   readonly #volumes: HostVolumes;
@@ -108,12 +106,16 @@ export class HostCluster extends Construct implements IMesosCluster, ITerraformD
     this.#preserveJoinTriggers(join);
     new HostPeers(this, "Peers", { ...plan, joined: join.masters });
     this.ready = [join.ready];
-    this.fqn = fqnOf(this, join.ready);
     this.#volumes = this.#createVolumes(privateKey);
     this.#routers = this.#createRouters(props, join);
     this._registry = this.#createRegistry(props, guard);
     this.#protect(props, guard, join);
     waitFor(privateKey, [this], this.#volumes.report);
+  }
+
+  /** For cdktf: the cluster in `dependsOn` stands for `ready`. */
+  public get fqn(): string {
+    return fqnOf(this, this.ready[0]);
   }
 
   /** Number of agents. */
