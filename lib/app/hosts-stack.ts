@@ -3,7 +3,6 @@ import { Aspects, TerraformStack } from "cdktf";
 import type { Construct } from "constructs";
 import { SecurityGuard } from "../guard/security-guard";
 import { HostCluster } from "../cluster/hosts/host-cluster";
-import { HOST_MTU } from "../cluster/hosts/host-plan";
 import type { IVolume } from "../task/volumes/volume";
 import { addShopVolumes, SHOP_VOLUMES } from "../sock-shop/shop-volumes";
 import { WeaveNetwork } from "../network/weave-network";
@@ -71,7 +70,7 @@ export class HostsStack extends TerraformStack {
 
   #createWeave(settings: Settings): WeaveNetwork | undefined {
     if (defaultSettings(settings).includes("weaveRange")) return undefined;
-    return new WeaveNetwork(this, "Weave", { ipRange: settings.weaveRange, mtu: HOST_MTU });
+    return new WeaveNetwork(this, "Weave", { ipRange: settings.weaveRange });
   }
 
   #addOutputs(cluster: HostCluster, { firewall }: HostSettings): void {

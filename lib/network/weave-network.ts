@@ -6,6 +6,9 @@ import { Cidr, cidrsOverlap, parseNetwork } from "../contracts/ipv4";
 import { checkedProps } from "../private/checked-props";
 import { invalid, shown, validateWholeNumber } from "../private/value-checks";
 
+/** Largest packet of Weave that fits into the 9001 bytes of a VPC. */
+const VPC_MTU = 8916;
+
 /** Properties for `WeaveNetwork`. */
 export interface WeaveNetworkProps {
   /**
@@ -17,9 +20,9 @@ export interface WeaveNetworkProps {
   /**
    * Maximum packet size (MTU) of the overlay network, in bytes.
    *
-   * The default fits the 9001-byte frames of a VPC. Set it to 1376 for a `HostCluster`, and for traffic between regions.
+   * On AWS, set it to 1376 for traffic between regions.
    *
-   * @default 8916
+   * @default - the cluster's: 8916 for the 9001-byte frames of a VPC, and 1376 in a `HostCluster`
    * @see https://github.com/weaveworks/weave/blob/master/site/tasks/manage/fastdp.md
    */
   readonly mtu?: number;
@@ -39,23 +42,29 @@ export interface WeaveNetworkProps {
 export class WeaveNetwork extends Construct {
   /** CIDR range of the tasks' addresses. */
   public readonly ipRange: string;
-  /** Maximum packet size (MTU) of the overlay network, in bytes. */
-  public readonly mtu: number;
   /** Whether traffic between machines is encrypted. */
   public readonly encrypted: boolean;
+  readonly #givenMtu?: number;
+  #defaultMtu = VPC_MTU;
 
   constructor(scope: Construct, id: string, props: WeaveNetworkProps = {}) {
     super(scope, id);
     props = checkedProps(this, "WeaveNetworkProps", props);
     this.ipRange = props.ipRange ?? "10.32.0.0/12";
-    this.mtu = props.mtu ?? 8916;
+    this.#givenMtu = props.mtu;
     this.encrypted = props.encrypted ?? true;
     validateRange(this, this.ipRange);
-    validateWholeNumber(this, "mtu", this.mtu, [576, 8916]);
+    validateWholeNumber(this, "mtu", this.mtu, [576, VPC_MTU]);
+  }
+
+  /** Maximum packet size (MTU) of the overlay network, in bytes. Its default is final once a cluster has the network. */
+  public get mtu(): number {
+    return this.#givenMtu ?? this.#defaultMtu;
   }
 
   /** @internal */
-  public _nodeEnv(): Record<string, string> {
+  public _nodeEnv(defaultMtu = VPC_MTU): Record<string, string> {
+    this.#defaultMtu = defaultMtu;
     return {
       WEAVE_RANGE: this.ipRange,
       WEAVE_MTU: String(this.mtu),

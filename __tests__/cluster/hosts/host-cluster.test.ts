@@ -395,6 +395,20 @@ describe("HostCluster", () => {
     ]);
   });
 
+  it.each([
+    [undefined, 1376],
+    [8916, 8916],
+  ])("gives a Weave network of the user's with the MTU %s one of %d", (mtu, expected) => {
+    const stack = hostStack();
+    const weave = new WeaveNetwork(stack, "Weave", { ipRange: "172.20.0.0/16", mtu });
+    hostCluster({ weave }, stack);
+
+    expect(Object.values(settings(stack)).map((one) => Number(one.WEAVE_MTU))).toEqual(
+      Array(3).fill(expected),
+    );
+    expect(weave.mtu).toBe(expected);
+  });
+
   it("refuses a Weave network without encryption", () => {
     const stack = hostStack();
     const weave = new WeaveNetwork(stack, "Weave", { encrypted: false });

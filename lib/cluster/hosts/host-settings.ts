@@ -7,7 +7,7 @@ import { settingsFile } from "../../machine/setup/machine-user-data";
 import type { PlannedHost } from "./cluster-host";
 import { portsInUse } from "./host-firewall";
 import { weavePeers } from "./host-peers";
-import type { HostPlan } from "./host-plan";
+import { HOST_MTU, type HostPlan } from "./host-plan";
 
 /** Facts about a cluster of hosts that go into the settings of each. */
 interface ClusterFacts extends Pick<HostPlan, "masters" | "agents" | "weave" | "taskRange"> {
@@ -29,7 +29,7 @@ export function hostSettings(given: NodeRoles, host: PlannedHost, cluster: Clust
       CLUSTER_NAME: cluster.clusterName,
       MASTERS: masters.map(({ nodeAddress }) => nodeAddress).join(" "),
       MESOS_QUORUM: String(quorum(masters.length)),
-      ...weave._nodeEnv(),
+      ...weave._nodeEnv(HOST_MTU),
       WEAVE_RANGE: taskRange,
       WEAVE_SUBNET: weave.ipRange,
       WEAVE_PEERS: PEERS,
