@@ -1,5 +1,6 @@
 import { Fn, Token } from "cdktf";
 import { HOST_KEYS_FOLDER } from "../contracts/file-paths";
+import { terraformLiteral } from "../private/terraform-literal";
 import { hasOwnLogin, type MesosHost, machineName, recordName } from "./mesos-host";
 import type { ResolvedSshAccess } from "./ssh-access";
 
@@ -46,7 +47,11 @@ function withoutBlanks(path: string): string {
 export function knownHosts(machine: MesosHost, ssh: ResolvedSshAccess): string {
   const { bastionHost, bastionPort } = ssh;
   const { port = ssh.port } = machine;
-  const own = recordedLines(Fn.format(`~/${HOST_KEYS_FOLDER}/%s`, [recordName(machine)]), machine.host, port);
+  const own = recordedLines(
+    Fn.format(`~/${HOST_KEYS_FOLDER}/%s`, [terraformLiteral(recordName(machine))]),
+    machine.host,
+    port,
+  );
   if (bastionHost === undefined) return NOBODY + own;
   // The port is part of the name, because each forwarded port of `localhost` may lead to another bastion.
   const record = Fn.format(`~/${HOST_KEYS_FOLDER}/%s:%s`, [bastionHost, bastionPort]);

@@ -63,7 +63,7 @@ export function declaredClusters(project: string, options: LoginOptions): Declar
   });
 }
 
-/** Fills in variables, locals and `pathexpand`. Other expressions stay. */
+/** Fills in variables, locals, `pathexpand` and the `replace` in the id of a host. Other expressions stay. */
 export function withValues<T>(
   value: T,
   { locals = {} }: Template,
@@ -74,6 +74,7 @@ export function withValues<T>(
       .replace(/\$\{local\.([\w-]+)\}/g, (whole, name: string) => String(locals[name] ?? whole))
       .replace(/^\$\{pathexpand\("([^"]*)"\)\}$/, "$1")
       .replace(/^\$\{pathexpand\((var\.[\w-]+)\)\}$/, "$${$1}")
+      .replace(/\$\{replace\((var\.[\w-]+), "\/", "_"\)\}/g, "$${$1}")
       .replace(/\$\{var\.([\w-]+)\}/g, (whole, name: string) => valueOf(name) ?? whole);
   return JSON.parse(JSON.stringify(value), (_, one: unknown) =>
     typeof one === "string" ? fill(one) : one,

@@ -1,4 +1,4 @@
-import { Annotations, Token } from "cdktf";
+import { Annotations, Fn, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { addressAt, type Cidr, cidrContains, formatCidr, parseNetwork, subnetAt } from "../../contracts/ipv4";
@@ -63,7 +63,7 @@ export function planHosts(scope: Construct, props: HostClusterProps): HostPlan {
   validateOwnerName(scope, "clusterName", props.clusterName);
   validateAgentResources(scope, props.agentResources);
   validateNodeOptions(scope, props);
-  const weave = props.weave ?? new WeaveNetwork(scope, "Weave", { mtu: HOST_MTU });
+  const weave = props.weave ?? new WeaveNetwork(scope, "Weave");
   if (!weave.encrypted) {
     const fix = "the hosts may be in networks that others can read";
     throw invalid(scope, "weave.encrypted", "be true", false, fix);
@@ -137,7 +137,9 @@ function masterIndexOf(
 function planned(given: ClusterHost, id: string, nodeAddress: string): PlannedHost {
   const name = machineName(given);
   const { instanceId = name, address = given.host, ...login } = given;
-  const machine = { ...login, instanceId: instanceId === name ? name : `${name}_${instanceId}` };
+  // The ids of some providers have slashes, which `recordName` can replace only in a literal.
+  const own = isKnown(instanceId) ? instanceId : Fn.replace(instanceId, "/", "_");
+  const machine = { ...login, instanceId: instanceId === name ? name : `${name}_${own}` };
   return { host: given.host, name, instanceId, address, id, nodeAddress, machine };
 }
 
