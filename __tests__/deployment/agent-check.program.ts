@@ -2,23 +2,25 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { LocalBackend, TerraformStack } from "cdktf";
-import { type MesosClusterAttributes, MesosTask, Protection } from "../../lib";
+import { MesosCluster, type MesosClusterAttributes, MesosTask, Protection } from "../../lib";
 import { readStack } from "../../client/stacks/stack-files";
 import { importedCluster } from "../support/stacks";
 import { type TerraformProject, terraformProject } from "../support/terraform";
 
 let project: TerraformProject;
-beforeAll(async () => {
+beforeEach(async () => {
   project = await terraformProject();
   execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", join(project.directory, "key")]);
 });
-afterAll(() => project.close());
+afterEach(() => project.close());
 
-function unprotected(attributes: Partial<MesosClusterAttributes> = {}) {
+function declare(isBorrowed: boolean, attributes: Partial<MesosClusterAttributes> = {}) {
   project.synth((app) => {
     const stack = new TerraformStack(app, "test");
     const ssh = { privateKeyFile: join(project.directory, "key") };
-    const cluster = importedCluster(stack, { ssh, protection: Protection.OFF, ...attributes });
+    const home = isBorrowed ? new TerraformStack(app, "home") : stack;
+    const imported = importedCluster(home, { ssh, protection: Protection.OFF, ...attributes });
+    const cluster = isBorrowed ? MesosCluster.fromCluster(stack, "Mesos", imported) : imported;
     new MesosTask(stack, "Web", { cluster, taskName: "web", image: "nginx:1.27" });
     new LocalBackend(stack, { path: "../../../test.tfstate" });
   });
@@ -28,7 +30,11 @@ function unprotected(attributes: Partial<MesosClusterAttributes> = {}) {
   );
 }
 
-it("lets Protection.OFF imply a plain Mesos only until the stack has run on our agents", async () => {
+it.each([
+  ["the stack", false],
+  ["a stack with fromCluster", true],
+])("lets Protection.OFF imply a plain Mesos only until %s has run on our agents", async (_, isBorrowed) => {
+  const unprotected = (attributes?: Partial<MesosClusterAttributes>) => declare(isBorrowed, attributes);
   expect(await unprotected().apply()).toMatchObject({ code: 0 });
   expect(await unprotected({ plainMesos: false }).apply()).toMatchObject({ code: 0 });
 

@@ -22,6 +22,8 @@ export interface SharedCluster {
   };
   /** Set for a Mesos that this library has not set up. */
   readonly isPlainMesos?: boolean;
+  /** Set if the program only implies that. Each stack then checks its own state, because each has its own tasks. */
+  readonly isPlainByDefault?: boolean;
   /** Prefix for the URL from which a machine may download Node. */
   readonly mirror?: string;
   readonly agents: AgentPool;

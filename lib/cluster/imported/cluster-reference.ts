@@ -38,7 +38,7 @@ export function referToCluster(
 /** Combines a cluster's own values with the options of a stack that uses it. */
 export function referenceTo(shared: SharedCluster, options: ClusterReferenceOptions): ClusterReference {
   const { clusterName, hosts, masterUrl, masterType, masterRoleArn, agents, agentRoleArns, mirror } = shared;
-  const { volumeAgents, entrance, routeAccess, agentGroupId } = shared;
+  const { volumeAgents, entrance, routeAccess, agentGroupId, isPlainByDefault } = shared;
   const unchanged = { agentRoleArns, mirror, volumeAgents, entrance, routeAccess, agentGroupId };
   const { protection, fixedAddresses, directory } = shared.options;
   return {
@@ -56,7 +56,7 @@ export function referenceTo(shared: SharedCluster, options: ClusterReferenceOpti
       ssh: { ...shared.ssh, ...given(options.ssh ?? {}) },
     }),
     // only the cluster's own stack drains its machines
-    launcher: { agents: { ...agents, members: undefined }, ...unchanged },
+    launcher: { agents: { ...agents, members: undefined }, ...unchanged, isPlainByDefault },
   };
 }
 

@@ -118,6 +118,7 @@ export interface ClusterReference {
     | "entrance"
     | "routeAccess"
     | "borrowed"
+    | "isPlainByDefault"
   >;
   /** A check for which all resources wait. */
   readonly check?: TerraformData;
