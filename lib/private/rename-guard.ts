@@ -69,6 +69,14 @@ export function preserveCluster(scope: IConstruct, kind: keyof typeof OTHER_KIND
   RenameGuard.of(scope).entries.push({ rule: "kind", keys, value: "", line: ["", ""], isPreserved: true });
 }
 
+/**
+ * The dependencies of a check to which a renamed construct looks like a new one. Terraform skips that check after a refusal, so that its
+ * advice does not hide the right one.
+ */
+export function afterRenameGuard(scope: IConstruct): TerraformData[] {
+  return isHcl(scope) ? [] : [RenameGuard.of(scope)];
+}
+
 /** Records the name of an application that comes from its id, and refuses another one. */
 export function preserveApplicationName(scope: IConstruct, keys: Keys, value: string): void {
   const line = ["applicationName: ", `, // of ${pathInStack(scope)}`] as const;

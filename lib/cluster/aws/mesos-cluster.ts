@@ -65,7 +65,7 @@ import type { IMesosCluster } from "../../task/i-mesos-cluster";
 import { validateIdentifier } from "../../private/value-checks";
 import { type OutboundRule } from "../../access/firewall/outbound-rule";
 import { childOf } from "../../private/shared-children";
-import { preserveCluster } from "../../private/rename-guard";
+import { afterRenameGuard, preserveCluster } from "../../private/rename-guard";
 
 /** A Mesos cluster on AWS: masters with fixed addresses, agents, and a security group for each of the two roles. */
 export class MesosCluster extends Construct implements IMesosCluster, ITerraformDependable {
@@ -481,7 +481,12 @@ function createChecks(
   const given = givenDependencies(cluster, props.dependsOn);
   const codename = plan.image._codename;
   const reachable = new TerraformData(cluster, "Reachable", {
-    dependsOn: [...rules, ...ownDependencies(cluster, network.internetAccess), ...given],
+    dependsOn: [
+      ...rules,
+      ...ownDependencies(cluster, network.internetAccess),
+      ...given,
+      ...afterRenameGuard(cluster),
+    ],
     lifecycle: registryAuth === undefined ? undefined : usableRegistryAuth(cluster, registryAuth),
     provisioners: [downloadCheck(cluster, props, { codename, hasOwnImage: codename === undefined })],
   });
