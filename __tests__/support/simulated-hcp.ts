@@ -45,7 +45,11 @@ export class SimulatedHcp {
     const reply = (type: string, attributes: object) =>
       response.end(JSON.stringify({ data: { id: `${type}-1`, type, attributes } }));
     const file = `http://${this.host}/state`;
-    const version = { "hosted-state-download-url": file, "hosted-state-upload-url": file };
+    const version = {
+      "hosted-state-download-url": file,
+      "hosted-state-upload-url": file,
+      "hosted-json-state-upload-url": `${file}.json`,
+    };
     response.setHeader("TFP-API-Version", "2.6");
     if (path.endsWith("/ping")) response.writeHead(204).end();
     else if (path.endsWith("/entitlement-set")) reply("entitlement-sets", { operations: true });
@@ -61,6 +65,7 @@ export class SimulatedHcp {
       reply("state-versions", version);
     else if (path.includes("/state-versions")) reply("state-versions", version);
     else if (path === "/state" && request.method === "PUT") response.end(void (this.state = body));
+    else if (path === "/state.json") response.end();
     else if (path === "/state") response.end(this.state);
     else response.writeHead(404).end();
   }

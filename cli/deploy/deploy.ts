@@ -180,7 +180,7 @@ async function prepareAll(runners: readonly StackRunner[], signal: AbortSignal):
   const known: StackRunner[] = [];
   for (const runner of runners) if (!(await runner.prepare(signal))) known.push(runner);
   // the first stack fails early enough by itself
-  for (const runner of runners.slice(1)) await runner.requireSavedPlans(signal);
+  for (const runner of runners.slice(1)) await runner.refuseRemoteRuns(signal);
   return known;
 }
 

@@ -9,10 +9,10 @@ import { isInitialized } from "../stacks/data-folder";
 import { useFolder } from "../stacks/folder-lock";
 import { hasStack, outputFolder, readStack, stackFolder } from "../stacks/stack-files";
 import { watchStack } from "../stacks/stack-snapshot";
-import { allResourcesOf, provisionerInput, type Template } from "../stacks/template";
+import { allLocalProvisionersOf, allResourcesOf, provisionerInput, type Template } from "../stacks/template";
 import { inVariantFolder } from "../stacks/variant-folder";
 import { progress } from "../terminal/print";
-import { CHANGED_BACKEND, UNSAVED_PLAN } from "./backend-errors";
+import { CHANGED_BACKEND, REMOTE_REFUSAL } from "./backend-errors";
 import { terraformIn } from "./provide-terraform";
 import { decomposedSecrets, refuseChangedSecrets } from "./exact-secrets";
 import { existingResources, hasChanges, type Plan, type StateResource } from "./plan";
@@ -197,15 +197,16 @@ export class StackRunner {
   }
 
   /**
-   * Tries whether a workspace in HCP Terraform can save a plan. One that cannot fails before it plans anything.
+   * Tries whether a workspace in HCP Terraform runs remotely although it must not. It then fails before it plans anything.
    *
-   * @throws TerraformFailure if it cannot
+   * @throws TerraformFailure if it does
    */
-  public async requireSavedPlans(signal: AbortSignal): Promise<void> {
-    if (this.template.terraform?.backend?.remote === undefined) return;
-    const nothing = ["-refresh=false", "-lock=false", "-target=terraform_data.none"];
+  public async refuseRemoteRuns(signal: AbortSignal): Promise<void> {
+    const { backend, cloud } = this.template.terraform ?? {};
+    if ((cloud ?? backend?.remote) === undefined || this.mayRunRemotely()) return;
+    const nothing = ["-refresh=false", "-lock=false", "-parallelism=1", "-target=terraform_data.none"];
     const run = await this.runAfterInit(["plan", ...PLAIN, `-out=${this.planFile}`, ...nothing], signal);
-    if (UNSAVED_PLAN.test(run.errors.join(" "))) throw new TerraformFailure(this.name, "plan", run);
+    if (REMOTE_REFUSAL.test(run.errors.join(" "))) throw new TerraformFailure(this.name, "plan", run);
   }
 
   /**
@@ -330,11 +331,15 @@ export class StackRunner {
     this.isInitDone = true;
   }
 
+  /** Our provisioners need this computer's SSH key, and the backend `remote` cannot save the plan of a remote run. */
+  private mayRunRemotely(): boolean {
+    return this.template.terraform?.cloud !== undefined && allLocalProvisionersOf(this.template).length === 0;
+  }
+
   private settings(scripts: number): string[] {
-    const { backend, cloud } = this.template.terraform ?? {};
-    // HCP Terraform refuses the option
+    // A remote run refuses the option, which stops it for all other stacks.
     const isDecided =
-      (cloud ?? backend?.remote) !== undefined ||
+      this.mayRunRemotely() ||
       Object.entries(process.env).some(
         ([name, value]) => name.startsWith("TF_CLI_ARGS") && value?.includes("-parallelism"),
       );

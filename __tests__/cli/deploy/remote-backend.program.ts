@@ -1,8 +1,9 @@
-/** The backend `remote`, with the real Terraform. */
+/** The backend `remote` and `CloudBackend`, with the real Terraform. */
 import { writeFileSync } from "node:fs";
 import { explainedIn } from "../../../cli/deploy/failure";
 import { synthesizeOnce } from "../../../client/stacks/current-stacks";
 import { StackRunner } from "../../../client/terraform/stack-runner";
+import { provisionerEnvironment } from "../../../lib/contracts/provisioner-format";
 import { SimulatedHcp } from "../../support/simulated-hcp";
 import { failure, printing, projectForEachTest, type StacksProject } from "./stacks-project";
 
@@ -31,6 +32,19 @@ it("a workspace with remote runs is refused with the fix, before another stack i
   expect(String(explainedIn(project.folder, error))).toContain(FIX);
 
   expect(project.events()).toEqual([]);
+});
+
+it("a CloudBackend with our provisioners is refused in the same way, until its execution mode is Local", async () => {
+  const environment = provisionerEnvironment({ name: "check-private-key", input: { file: "/no/key" } });
+  project.declare({ base: {}, hosted: { cloud: hcp.options, environment } });
+
+  for (const command of ["deploy --auto-approve", "diff hosted --skip-synth"])
+    expect(await project.run(command)).toMatchObject(failure(FIX));
+  expect(project.events()).toEqual([]);
+
+  hcp.executionMode = "local";
+  expect(await project.run("deploy --auto-approve --skip-synth")).toMatchObject({ code: 0 });
+  expect(project.events()).toContain("create hosted 1");
 });
 
 it("a workspace with the execution mode Local takes a state, and is deployed and destroyed", async () => {

@@ -17,6 +17,10 @@ export interface DeclaredStack {
   readonly version?: string;
   /** Type and options of the backend, as Terraform writes them. */
   readonly backend?: object;
+  /** Options of a `CloudBackend`. */
+  readonly cloud?: object;
+  /** Variables of the script that records its creation. */
+  readonly environment?: object;
   /** An earlier stack, whose resource it reads. */
   readonly reads?: string;
   /** A command that runs after the creation. */
@@ -24,10 +28,10 @@ export interface DeclaredStack {
 }
 
 const APP = `
-const { App, TerraformAsset, TerraformResource, TerraformStack } = require("cdktf");
+const { App, CloudBackend, NamedCloudWorkspace, TerraformAsset, TerraformResource, TerraformStack } = require("cdktf");
 const app = new App();
 const things = {};
-for (const [name, { version = "1", backend, reads, then = "true" }] of Object.entries(require("./stacks.json"))) {
+for (const [name, { version = "1", backend, cloud, environment, reads, then = "true" }] of Object.entries(require("./stacks.json"))) {
   const stack = new TerraformStack(app, name);
   const file = __dirname + "/" + name + ".sh";
   require("fs").writeFileSync(file, "echo $1 " + name + " " + version + " >>../../../record");
@@ -36,10 +40,11 @@ for (const [name, { version = "1", backend, reads, then = "true" }] of Object.en
   thing.addOverride("triggers_replace", version);
   if (reads) thing.addOverride("input", things[reads].getStringAttribute("id"));
   thing.addOverride("provisioner", [
-    { "local-exec": { command: script + " create && " + then } },
+    { "local-exec": { command: script + " create && " + then, environment } },
     { "local-exec": { command: script + " destroy", when: "destroy" } },
   ]);
   if (backend) stack.addOverride("terraform.backend", { local: null, ...backend });
+  if (cloud) new CloudBackend(stack, { ...cloud, workspaces: new NamedCloudWorkspace(cloud.workspaces.name) });
 }
 app.synth();
 `;

@@ -1,5 +1,5 @@
 import { shellWord } from "../../../lib/contracts/shell-word";
-import { CHANGED_BACKEND, REMOTE_RUNS, UNSAVED_PLAN } from "../../../client/terraform/backend-errors";
+import { CHANGED_BACKEND, REMOTE_REFUSAL, REMOTE_RUNS } from "../../../client/terraform/backend-errors";
 import { terraformIn } from "../../../client/terraform/provide-terraform";
 import type { Diagnostic } from "../../../client/terraform/diagnostics";
 import { Roles } from "../progress/roles";
@@ -12,7 +12,7 @@ const KNOWN: readonly (readonly [RegExp, Explanation])[] = [
   [/^No value for required variable/, missingVariable],
   [/^Error acquiring the state lock/, heldLock],
   [CHANGED_BACKEND, changedBackend],
-  [UNSAVED_PLAN, remoteRuns],
+  [REMOTE_REFUSAL, remoteRuns],
   [/^Run variables are currently not supported/, remoteRuns],
   [/^No valid credential sources found/, missingCredentials],
   [
@@ -104,7 +104,9 @@ function changedBackend(_: Diagnostic, { again, command = "" }: FailedCommand): 
 function remoteRuns(): Cause {
   return {
     text: REMOTE_RUNS,
-    details: ["To keep the remote runs, use npx cdktf diff, deploy and destroy instead."],
+    details: [
+      "To keep the remote runs of a stack without a cluster or tasks, use npx cdktf diff, deploy and destroy instead.",
+    ],
   };
 }
 
