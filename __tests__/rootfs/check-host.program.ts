@@ -60,6 +60,17 @@ describe("check-host", () => {
     expect(await check()).toEqual({ code: 0, stdout: "", stderr: "" });
   });
 
+  it("waits until cloud-init has finished on a new server", async () => {
+    sandbox.write("run/cloud-init/status.json", "{}");
+    sandbox.command("sleep", `echo {} >${sandbox.path("run/cloud-init/result.json")}`);
+
+    expect(await check()).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining("waiting for cloud-init"),
+    });
+    expect(await check()).toEqual({ code: 0, stdout: "", stderr: "" });
+  });
+
   it("lists all problems at once, even without sudo", async () => {
     sandbox.command("sudo", "exit 1");
     sandbox.write("etc/os-release", "ID=debian\nVERSION_ID=11\n");
