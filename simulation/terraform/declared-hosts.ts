@@ -53,6 +53,11 @@ export async function declaredHosts(stack: Template, evaluate: Evaluate): Promis
   };
 }
 
+/** The logins and settings of those hosts, as the stack has them. */
+export function hostTexts(stack: Template): unknown[] {
+  return adoptionsIn(stack).flatMap((one) => Object.values(textsOf(one)));
+}
+
 /**
  * Replaces the script that sets up hosts as nodes. They install nothing, so they are not checked.
  *

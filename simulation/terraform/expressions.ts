@@ -103,7 +103,10 @@ async function evaluateInTerraform(
 }
 
 /** The locals to which values refer, directly or by other locals. Terraform takes long for all of them: some hold whole files. */
-function neededLocals(values: unknown, all: Readonly<Record<string, unknown>>): Record<string, unknown> {
+export function neededLocals(
+  values: unknown,
+  all: Readonly<Record<string, unknown>>,
+): Record<string, unknown> {
   const needed: Record<string, unknown> = {};
   const left = [values];
   while (left.length > 0) {

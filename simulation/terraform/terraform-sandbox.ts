@@ -15,6 +15,7 @@ import { type ExistingCluster, existingClusters } from "./existing-clusters";
 import { type Evaluate, evaluate } from "./expressions";
 import { fillHome, placeKey } from "./key-files";
 import { addressInName } from "./names";
+import { replaceOtherProviders, withStandInsCreated } from "./other-providers";
 import { makeUpPasswords } from "./passwords";
 import { prepareConnections } from "./prepare-connections";
 import { Sandbox } from "./sandbox";
@@ -65,6 +66,9 @@ export interface TerraformSandboxOptions {
 /** First of the addresses for hosts outside the stacks that are given by name. The range is reserved, so no real host is in it. */
 const UNUSED_ADDRESS = parseAddress("240.0.0.1") as number;
 
+/** First of the addresses for servers of other providers. The range is reserved for benchmarks. */
+const SERVER_ADDRESS = parseAddress("198.18.0.1") as number;
+
 /** Folder of a rehearsal for the builder of images. It is removed with the sandbox. */
 export function builderFolder(directory: string): string {
   return path.join(directory, OWN_PROGRAMS, "builder");
@@ -100,6 +104,8 @@ export class TerraformSandbox {
   private sandbox!: Sandbox;
   /** Addresses of the hosts outside the stacks that the rehearsal provides. */
   private readonly provided = new Map<string, string>();
+  /** The servers that other providers would create, in the order of their addresses. */
+  private readonly servers = new Set<string>();
   private readonly placed = new Set<string>();
   private readonly warned = new Set<string>();
   private readonly done = new Map<string, string>();
@@ -184,13 +190,18 @@ export class TerraformSandbox {
     const { directory, home } = this.options;
     const env = { PATH: process.env.PATH, HOME: home, CHECKPOINT_DISABLE: "1", ...variables };
     const terraform = originalTerraform();
-    return (texts) => evaluate(texts, { stack, env, terraform, directory });
+    const values = withStandInsCreated({ variable: stack.variable, locals: stack.locals });
+    return (texts) => evaluate(texts.map(withStandInsCreated), { stack: values, env, terraform, directory });
   }
 
   /** Provides machines for the hosts of a stack's `HostCluster`s, and for their jump hosts. @returns the problems */
   private async addHosts(stack: string, { stacks, variables }: Project): Promise<readonly string[]> {
     const { account } = this.options;
     const configuration = stacks.get(stack) ?? {};
+    const problems = replaceOtherProviders(configuration, (server) =>
+      this.serverAddress(`${stack} ${server}`),
+    );
+    if (problems.length > 0) return problems.map((problem) => `${stack}: ${problem}`);
     const declared = await declaredHosts(configuration, this.evaluatorOf(configuration, variables));
     const made = addressesMade(stacks);
     const hosts = declared.hosts.filter(({ host }) => !made.has(host));
@@ -254,6 +265,10 @@ export class TerraformSandbox {
     );
   }
 
+  private serverAddress(server: string): string {
+    return formatAddress(SERVER_ADDRESS + [...this.servers.add(server)].indexOf(server));
+  }
+
   /** Finds an address for a host that the rehearsal provides. */
   private provideAddress(written: string): string {
     const host = written.toLowerCase();
@@ -295,9 +310,9 @@ interface Project {
 }
 
 const UNKNOWN_HOST =
-  "a rehearsal must know each host of a HostCluster before the deploy, got one that depends on a resource or on a variable " +
-  "without a value; write its address, user and port into the program or set TF_VAR_NAME. " +
-  "If the stack creates it on AWS, run: sudo npx cdktf-mesos lab";
+  "a rehearsal must be able to tell the login of each host of a HostCluster, got one that depends on AWS, a module, another stack " +
+  "or a variable without a value; write its address, user and port into the program, set TF_VAR_NAME, or take them from a server " +
+  "of another provider in the same stack. If the stack creates it on AWS, run: sudo npx cdktf-mesos lab";
 
 /** Addresses and names that the stacks give to their own resources. */
 function addressesMade(stacks: Stacks): Set<string> {
