@@ -44,6 +44,8 @@ synthesize(join(folder, "everything"), "main.ts", EVERYTHING);
 for (const example of readdirSync(join(REPOSITORY, "examples"))) {
   // Its provider has an alias, so it cannot be a module beside the others. existing-vpc.cluster.ts deploys it.
   if (example === "existing-vpc") continue;
+  // It needs Hetzner's provider.
+  if (example === "hetzner") continue;
   const program = join("examples", example, "main.ts");
   if (existsSync(join(REPOSITORY, program))) synthesize(join(folder, example), program, {});
 }

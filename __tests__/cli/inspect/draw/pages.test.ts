@@ -52,6 +52,7 @@ const EXAMPLES = [
   "compose",
   "existing-cluster",
   "existing-vpc",
+  "hetzner",
   "minimal",
   "own-application",
   "own-hosts",
