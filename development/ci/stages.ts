@@ -66,6 +66,7 @@ const THOROUGH = [
   "terraform/exposure.program.ts",
   "terraform/host-roles.program.ts",
   "terraform/renamed-cluster.program.ts",
+  "terraform/renamed-id.program.ts",
 ];
 
 /** One cluster on AWS and one of hosts keep Debian's jq, which is slow to start. */
