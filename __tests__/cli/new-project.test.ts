@@ -189,6 +189,30 @@ describe("the packages of a clone", () => {
     expect(copied(".bin")).toEqual(["cdktf"]);
   });
 
+  it("give the newest compiler the name typescript, and the earlier one to the packages that need it", async () => {
+    const compilers = {
+      "node_modules/cdktf": { dependencies: { typescript: "6" } },
+      "node_modules/typescript": { bin: { tsc: "bin/tsc" } },
+      "node_modules/@typescript/native": { bin: { tsc: "bin/tsc" } },
+    };
+    write("clone/package.json", JSON.stringify({ dependencies: {} }));
+    write("clone/package-lock.json", JSON.stringify({ packages: compilers }));
+    write("clone/node_modules/.package-lock.json");
+    for (const place of Object.keys(compilers)) write(`clone/${place}/bin/tsc`, place);
+    write("notes/package.json");
+
+    await copyInstalled(join(parent, "notes"), origin(), new AbortController().signal);
+
+    const commands = [".", "cdktf/node_modules"].map((folder) =>
+      join(parent, "notes/node_modules", folder, ".bin/tsc"),
+    );
+    expect(commands.map((file) => fs.readFileSync(file, "utf8"))).toEqual([
+      "node_modules/@typescript/native",
+      "node_modules/typescript",
+    ]);
+    expect(commands.map((file) => fs.statSync(file).nlink)).toEqual([2, 2]);
+  });
+
   it("get the addresses that the lock file omits", () => {
     expect(Object.values(lockedPackages(origin())).flatMap(({ resolved }) => resolved ?? [])).toEqual([
       "https://registry.npmjs.org/@scope/deep/-/deep-1.0.0.tgz",

@@ -12,6 +12,7 @@ const LOCKED = {
   "": { version: "1.0.0" },
   "node_modules/a": { version: "1.0.0", integrity: "sha512-a" },
   "node_modules/for-macos": { version: "1.0.0", optional: true },
+  "node_modules/cdktf-mesos-compilers": { resolved: "development/package/compilers", link: true },
 };
 
 describe("the preparation for npm start and npm test", () => {

@@ -1,6 +1,8 @@
+import { hash } from "node:crypto";
 import * as path from "node:path";
 import * as fs from "node:fs";
-import type { Origin } from "./packages";
+import { succeeds } from "../../lib/contracts/attempt";
+import { COMPILER, type Origin } from "./packages";
 import { readJson, type Versions, writeJson } from "./json-file";
 import { runProgram } from "./run-program";
 
@@ -10,27 +12,61 @@ const NEEDED = [
   ...["cdktf", "cdktf-cli", "constructs", "tsx"],
 ];
 
-/** The newest compiler, which a project gets as `typescript`. Here that name belongs to the last version with an API for our tools. */
-const COMPILER = "@typescript/native";
+/** The keys of a package.json that npm copies into a lock file. */
+const LOCKED_KEYS = [
+  ...["version", "license", "bin", "engines"],
+  ...[
+    "dependencies",
+    "optionalDependencies",
+    "peerDependencies",
+    "peerDependenciesMeta",
+    "bundleDependencies",
+  ],
+];
+
+interface Manifest {
+  readonly dependencies: Versions;
+  readonly devDependencies: Versions;
+  readonly bundleDependencies?: readonly string[];
+}
 
 /**
  * Copies the packages that a project needs from a clone, which is several times faster than unpacking them. `install` then checks their
- * versions, and adds or replaces what it must.
+ * versions, and adds or replaces what it must. On one file system the files are hard links, as with pnpm: npm never writes into them.
  */
 export async function copyInstalled(project: string, origin: Origin, signal: AbortSignal): Promise<void> {
   if (!origin.isClone) return;
   const [from, to] = [path.join(origin.library, "node_modules"), path.join(project, "node_modules")];
-  const { dependencies } = readJson<{ dependencies: Versions }>(path.join(origin.library, "package.json"));
-  const names = withDependencies(lockedPackages(origin), [...NEEDED, ...Object.keys(dependencies)]);
-  const present = [...names, ".bin"].filter((name) =>
-    fs.lstatSync(path.join(from, name), { throwIfNoEntry: false })?.isDirectory(),
+  const { dependencies, bundleDependencies = [] } = readJson<Manifest>(
+    path.join(origin.library, "package.json"),
   );
+  const unbundled = Object.keys(dependencies).filter((name) => !bundleDependencies.includes(name));
+  const lock = lockedPackages(origin);
+  const names = withDependencies(lock, [...NEEDED, COMPILER, ...unbundled]);
+  const isThere = (folder: string) => fs.lstatSync(folder, { throwIfNoEntry: false })?.isDirectory();
+  const present = [...names, ".bin"].filter(
+    (name) => name !== COMPILER && name !== "typescript" && isThere(path.join(from, name)),
+  );
+  const flags = canLink(path.join(from, ".package-lock.json"), project) ? "-RPl" : "-RP";
+  const copy = (sources: readonly string[], target: string) =>
+    runProgram(from, ["cp", flags, "--", ...sources, target], signal);
   for (const scope of new Set(present.map((name) => path.dirname(name)))) {
     fs.mkdirSync(path.join(to, scope), { recursive: true });
-    const folders = present.filter((name) => path.dirname(name) === scope);
-    await runProgram(from, ["cp", "-RP", "--", ...folders, path.join(to, scope)], signal);
+    await copy(
+      present.filter((name) => path.dirname(name) === scope),
+      path.join(to, scope),
+    );
   }
   if (present.includes(".bin")) removeDeadLinks(path.join(to, ".bin"));
+  for (const [place, source] of compilerPlaces(lock)) {
+    const [target, folder] = [path.join(project, place), path.join(origin.library, source)];
+    if (!isThere(folder) || !isThere(path.join(target, "../.."))) continue;
+    fs.mkdirSync(path.join(target, "../.bin"), { recursive: true });
+    await copy([folder], target);
+    // npm downloads a package again if its commands are missing
+    for (const [name, file] of Object.entries(lock[source]?.bin ?? {}))
+      fs.symlinkSync(`../typescript/${file}`, path.join(target, "../.bin", name));
+  }
 }
 
 /**
@@ -45,9 +81,7 @@ export async function install(
   signal: AbortSignal,
 ): Promise<void> {
   const file = path.join(project, "package.json");
-  const tested = readJson<Record<"dependencies" | "devDependencies", Versions>>(
-    path.join(origin.library, "package.json"),
-  );
+  const tested = readJson<Manifest>(path.join(origin.library, "package.json"));
   const needed = Object.entries({ ...tested.dependencies, ...tested.devDependencies }).filter(([name]) =>
     NEEDED.includes(name),
   );
@@ -58,12 +92,39 @@ export async function install(
   };
   writeJson(file, { ...readJson<object>(file), dependencies });
   // With the origin's versions, npm finds all packages in its cache. It drops those that it does not need.
-  const { [`node_modules/${COMPILER}`]: compiler, ...locked } = lockedPackages(origin);
-  const packages = { "": {}, ...locked, ...(compiler && { "node_modules/typescript": compiler }) };
+  const locked = lockedPackages(origin);
+  // Without this entry, npm reads the lists of all versions of our peers.
+  const own = {
+    ...Object.fromEntries(Object.entries(tested).filter(([key]) => LOCKED_KEYS.includes(key))),
+    resolved: dependencies["cdktf-mesos"],
+    integrity: `sha512-${hash("sha512", fs.readFileSync(tarball), "base64")}`,
+  };
+  const compilers = compilerPlaces(locked).map(([place, source]) => [place, locked[source]] as const);
+  const packages = { "": {}, ...locked, ...Object.fromEntries(compilers), "node_modules/cdktf-mesos": own };
   const lock = { lockfileVersion: 3, packages };
   writeJson(path.join(project, "package-lock.json"), lock);
   const quick = ["--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund"];
   await runProgram(project, ["npm", "install", "--include=dev", ...quick], signal);
+}
+
+/** A hard link fails between file systems, and to a file of another user. */
+function canLink(file: string, folder: string): boolean {
+  const link = path.join(folder, ".link");
+  return succeeds(() => (fs.linkSync(file, link), fs.unlinkSync(link)));
+}
+
+/**
+ * The folders of a project's compilers, each with its folder in a clone. `COMPILER` takes the name `typescript`, so the packages that
+ * depend on the clone's `typescript` get copies of their own.
+ */
+function compilerPlaces(lock: Lock): (readonly [place: string, source: string])[] {
+  const [usual, newest] = ["node_modules/typescript", `node_modules/${COMPILER}`];
+  if (lock[newest] === undefined) return [];
+  const own = Object.entries(lock)
+    .filter(([place, { dependencies }]) => dependencies?.typescript && !place.includes("/node_modules/"))
+    .map(([place]) => `${place}/${usual}`)
+    .filter((place) => lock[place] === undefined);
+  return [[usual, newest], ...own.map((place) => [place, usual] as const)];
 }
 
 function removeDeadLinks(folder: string): void {
@@ -79,6 +140,7 @@ interface Locked {
   readonly resolved?: string;
   /** Bundled packages have none. */
   readonly integrity?: string;
+  readonly bin?: Readonly<Record<string, string>>;
   readonly dependencies?: Versions;
   readonly optionalDependencies?: Versions;
 }

@@ -7,7 +7,7 @@ import { cacheFolder } from "../../client/system/programs";
 import { isStray } from "../../lib/contracts/stray-files";
 import { succeeds } from "../../lib/contracts/attempt";
 
-/** Number of tarballs in the cache. Each has about 3 MB. */
+/** Number of tarballs in the cache. Each has about 4 MB. */
 const MOST_CACHED = 10;
 
 const folder = () => path.join(cacheFolder(), "packages");

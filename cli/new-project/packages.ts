@@ -1,6 +1,8 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { gzipSync } from "node:zlib";
+import { tar } from "../../lib/machine/tar";
 import { addToCache, hashSources, takeCached } from "./package-cache";
 import { readJson } from "./json-file";
 import { runProgram } from "./run-program";
@@ -23,6 +25,9 @@ const SOURCES = [
   "tsconfig.json",
   ...DOCUMENTS,
 ];
+
+/** The newest compiler, which a project gets as `typescript`. Here that name belongs to the last version with an API for our tools. */
+export const COMPILER = "@typescript/native";
 
 /** Folder of a project with the package. */
 export const VENDOR = "vendor";
@@ -51,7 +56,7 @@ export async function packOrigin(
   const { name, version } = readJson<{ name: string; version: string }>(path.join(library, "package.json"));
   const tarball = path.join(folder, `${name}-${version}.tgz`);
   if (isClone) await packClone(library, tarball, announce, signal);
-  else await pack(library, folder, signal);
+  else await runProgram(folder, ["npm", "pack", "--json", "--ignore-scripts", library], signal);
   return tarball;
 }
 
@@ -66,17 +71,30 @@ async function packClone(
   if (takeCached(hash, tarball)) return;
   announce("compiling the library, once for this version");
   using stage = fs.mkdtempDisposableSync(path.join(os.tmpdir(), "cdktf-mesos-new-"));
-  await pack(await stageClone(clone, stage.path, signal), path.dirname(tarball), signal);
+  fs.writeFileSync(tarball, packStage(await stageClone(clone, stage.path, signal)));
   // a file that was saved meanwhile must not be cached under the earlier hash
   if (hashSources(clone, SOURCES) === hash) addToCache(hash, tarball);
 }
 
-async function pack(source: string, folder: string, signal: AbortSignal): Promise<void> {
-  await runProgram(folder, ["npm", "pack", "--json", "--ignore-scripts", source], signal);
+/** A tarball of all files in a folder. `npm pack` would take ten times as long. */
+function packStage(stage: string): Buffer {
+  const names = fs.readdirSync(stage, { recursive: true, encoding: "utf8" }).sort();
+  const entries = names.flatMap((name) => {
+    const found = fs.statSync(path.join(stage, name));
+    if (!found.isFile()) return [];
+    const mode = found.mode & 0o100 ? 0o755 : 0o644;
+    return { path: `package/${name}`, mode, content: fs.readFileSync(path.join(stage, name)) };
+  });
+  return gzipSync(tar(entries));
 }
 
-/** Prepares the package. jsii would take minutes, and only languages other than TypeScript need what it adds. */
-async function stageClone(clone: string, stage: string, signal: AbortSignal): Promise<string> {
+/**
+ * Prepares the package. jsii would take minutes, and only other languages and other jsii libraries need what it adds.
+ *
+ * @param stage an empty folder
+ * @returns the folder of the package in it
+ */
+export async function stageClone(clone: string, stage: string, signal: AbortSignal): Promise<string> {
   const library = path.join(stage, "library");
   fs.symlinkSync(path.join(clone, "node_modules"), path.join(stage, "node_modules"));
   stageLibrary(clone, library);
@@ -89,7 +107,10 @@ async function stageClone(clone: string, stage: string, signal: AbortSignal): Pr
   };
   const config = { extends: path.join(clone, "tsconfig.json"), compilerOptions, include: ["lib"] };
   fs.writeFileSync(path.join(library, "tsconfig.json"), JSON.stringify(config));
-  await runProgram(library, [process.execPath, require.resolve("typescript/bin/tsc")], signal);
+  const compiler = path.join(clone, "node_modules", COMPILER, "bin/tsc");
+  await runProgram(library, [process.execPath, compiler], signal);
+  const sources = fs.globSync("lib/**/*.ts", { cwd: library }).filter((name) => !name.endsWith(".d.ts"));
+  for (const name of ["tsconfig.json", ...sources]) fs.rmSync(path.join(library, name));
   addCommands(clone, library);
   return library;
 }

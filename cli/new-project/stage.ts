@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { isStray } from "../../lib/contracts/stray-files";
+import { bundlePackages } from "./bundle-packages";
 import { readJson, type Versions, writeJson } from "./json-file";
 import { redirectCoreImports } from "./core-imports";
 
@@ -17,10 +18,17 @@ export const SCRIPT_FOLDERS = ["machines/rootfs", "machines/scripts"];
 /** Keys of package.json that are only for this repository. */
 const NOT_PUBLISHED = ["workspaces", "scripts", "allowScripts", "overrides"];
 
+/**
+ * Packages that only the commands need, and that bring install scripts. They work without those, so we bundle them, and users have
+ * none to approve. The program of esbuild comes from our `optionalDependencies`.
+ */
+const WITH_SCRIPTS = ["@grpc/grpc-js", "@grpc/proto-loader", "esbuild", "ssh2", "tsx"];
+
 /** The keys of package.json that differ between the library alone and the package for npm. */
 interface Manifest {
   readonly bin?: Readonly<Record<string, string>>;
   readonly dependencies?: Versions;
+  readonly optionalDependencies?: Versions;
   readonly bundleDependencies?: readonly string[];
 }
 
@@ -43,12 +51,9 @@ export function stageSources(repository: string, stage: string): void {
   mkdirSync(stage, { recursive: true });
   for (const name of DOCUMENTS) cpSync(join(repository, name), join(stage, name));
   copyFolders(repository, stage, ["lib"]);
-  const manifest = readFileSync(join(repository, "package.json"), "utf8");
-  writeFileSync(join(stage, "package.json"), libraryManifest(manifest));
-  // npm packs a bundled package only from the library's own node_modules, and not through a link.
-  const { bundleDependencies = [] } = JSON.parse(manifest) as Manifest;
-  for (const name of bundleDependencies.map((bundled) => join("node_modules", bundled)))
-    cpSync(join(repository, name), join(stage, name), { recursive: true, dereference: true });
+  const manifest = libraryManifest(readFileSync(join(repository, "package.json"), "utf8"));
+  writeFileSync(join(stage, "package.json"), manifest);
+  bundlePackages(repository, stage, (JSON.parse(manifest) as Manifest).bundleDependencies ?? []);
 }
 
 /**
@@ -58,9 +63,11 @@ export function stageSources(repository: string, stage: string): void {
 export function addCommands(repository: string, stage: string): void {
   redirectCoreImports(join(stage, "lib"));
   copyFolders(repository, stage, COMMAND_FOLDERS);
-  const { bin, dependencies } = readJson<Manifest>(join(repository, "package.json"));
+  bundlePackages(repository, stage, WITH_SCRIPTS);
+  const own = readJson<Manifest>(join(repository, "package.json"));
+  const { bin, dependencies, optionalDependencies, bundleDependencies } = own;
   const file = join(stage, "package.json");
-  writeJson(file, { ...readJson<object>(file), bin, dependencies });
+  writeJson(file, { ...readJson<object>(file), bin, dependencies, optionalDependencies, bundleDependencies });
 }
 
 /**
@@ -70,10 +77,15 @@ export function addCommands(repository: string, stage: string): void {
  */
 export function libraryManifest(text: string): string {
   const own = JSON.parse(text) as Manifest;
-  const bundled = Object.entries(own.dependencies ?? {}).filter(([name]) =>
-    own.bundleDependencies?.includes(name),
-  );
-  const manifest = { ...own, bin: undefined, dependencies: Object.fromEntries(bundled) };
+  const bundleDependencies = own.bundleDependencies?.filter((name) => !WITH_SCRIPTS.includes(name)) ?? [];
+  const dependencies = Object.fromEntries(bundleDependencies.map((name) => [name, own.dependencies?.[name]]));
+  const manifest = {
+    ...own,
+    bin: undefined,
+    dependencies,
+    optionalDependencies: undefined,
+    bundleDependencies,
+  };
   const published = Object.entries(manifest).filter(([name]) => !NOT_PUBLISHED.includes(name));
   return `${JSON.stringify(Object.fromEntries(published), undefined, 2)}\n`;
 }

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { succeeds } from "../../lib/contracts/attempt";
 import { shellWord } from "../../lib/contracts/shell-word";
 
 /** The fields of a `cdktf.json` that are used here. */
@@ -34,13 +35,7 @@ export function readCdktfJson(directory: string): CdktfJson {
       `${JSON.stringify(directory)} has neither cdktf.json nor ${MAIN}; go to the folder of your project`,
     );
   }
-  if (!existsSync(file)) {
-    return {
-      app: [process.execPath, "--import", pathToFileURL(require.resolve("tsx")).href, MAIN]
-        .map(shellWord)
-        .join(" "),
-    };
-  }
+  if (!existsSync(file)) return { app: `${bundledTsx()} ${MAIN}` };
   const text = readFileSync(file, "utf8");
   // U+FEFF is a byte-order mark, and UTF-16 has zeros
   if (/^\uFEFF|\0/.test(text)) {
@@ -53,4 +48,15 @@ export function readCdktfJson(directory: string): CdktfJson {
   } catch (error) {
     throw new Error(`${file} must be JSON: ${(error as Error).message}`, { cause: error });
   }
+}
+
+/** The command that runs a project's program. `npx tsx FILE` becomes our own tsx if the project has none, which npx would download. */
+export function appCommand(directory: string): string | undefined {
+  const { app } = readCdktfJson(directory);
+  const isMissing = () => !succeeds(() => require.resolve("tsx/package.json", { paths: [directory] }));
+  return app?.replace(/^npx tsx(?= [\w./])/, (tsx) => (isMissing() ? bundledTsx() : tsx));
+}
+
+function bundledTsx(): string {
+  return [process.execPath, "--import", pathToFileURL(require.resolve("tsx")).href].map(shellWord).join(" ");
 }

@@ -1,7 +1,7 @@
 import { exec, spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { readCdktfJson } from "./cdktf-json";
+import { appCommand, readCdktfJson } from "./cdktf-json";
 import { lockFolder, useFolder } from "./folder-lock";
 import { followMovedStates, recordStacks, setOtherStacksAside } from "./known-stacks";
 import { manifestFile, readManifest } from "./manifest";
@@ -37,7 +37,7 @@ export async function synthesizeInBackground(project: string): Promise<string[]>
 
 /** Locks the output folder until the result is disposed of. Returns how to run the program, and the function that takes its result. */
 function prepareSynth(project: string, environment: NodeJS.ProcessEnv) {
-  const { app } = readCdktfJson(project);
+  const app = appCommand(project);
   if (!app)
     throw new Error(
       `cdktf.json must have "app", the command that runs your program; for example "npx tsx main.ts"`,

@@ -4,7 +4,10 @@ const { once } = require("node:events");
 const fs = require("node:fs");
 const path = require("node:path");
 
-/** @typedef {Readonly<Record<string, { version?: string, integrity?: string, optional?: boolean }>>} Packages */
+/** @typedef {Readonly<Record<string, { version?: string, integrity?: string, optional?: boolean, resolved?: string }>>} Packages */
+
+/** The workspace that only an installation from git uses. */
+const COMPILERS = "development/package/compilers";
 
 /**
  * Installs the packages of a clone, unless they are those of its lock file already.
@@ -46,7 +49,8 @@ function agree(installed, locked) {
   const places = Object.keys({ ...installed, ...locked }).filter((place) => place.includes("node_modules/"));
   return places.every((place) => {
     const [is, should] = [installed[place], locked[place]];
-    if (is === undefined || should === undefined) return should?.optional === true;
+    if (is === undefined || should === undefined)
+      return should?.optional === true || should?.resolved === COMPILERS;
     return is.version === should.version && is.integrity === should.integrity;
   });
 }

@@ -4,6 +4,7 @@
  */
 import { copyFileSync, existsSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { replaceSources } from "./replace-sources";
 import { runMain } from "../run-main";
 import { findOrigin, packOrigin } from "../../cli/new-project/packages";
 import { withProgress } from "../../cli/new-project/run-program";
@@ -35,6 +36,8 @@ async function main(): Promise<void> {
   if (env.npm_command === "publish")
     throw new Error("a clone has no compiled code; run npm run build, and publish the tarball in dist/");
   if (env.npm_config_dry_run === "true") return;
+  // In its temporary clone for an installation from git, pnpm calls `npm run prepack`, and then packs the work tree itself.
+  if (env.npm_command !== "pack" && env.npm_config_user_agent?.startsWith("pnpm/")) return replaceSources();
   if (env.npm_lifecycle_event === "prepack") await build();
   else replaceTarball();
 }

@@ -1,9 +1,19 @@
-import { chmodSync, cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  cpSync,
+  existsSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readManifest } from "../../../development/package/manifest";
 import { programs, synthesizes } from "../../../development/package/documented";
 import { checkWhole } from "../../../development/package/shipped-files";
+import { readJson, type Versions } from "../../../cli/new-project/json-file";
 import { addCommands, libraryManifest } from "../../../cli/new-project/stage";
 
 const REPOSITORY = join(__dirname, "../../..");
@@ -30,7 +40,8 @@ describe("libraryManifest", () => {
       allowScripts: {},
       bin: { x: "tools/x.js" },
       dependencies: { yaml: "1", ssh2: "2" },
-      bundleDependencies: ["yaml"],
+      optionalDependencies: { "@esbuild/linux-x64": "3" },
+      bundleDependencies: ["ssh2", "yaml"],
       jsii: {},
     });
 
@@ -93,5 +104,53 @@ describe("files of a package", () => {
     expect(Object.entries(bin)).toEqual(inClone.map(([command, file]) => [command, `tools/${file}`]));
     expect(Object.values(bin).filter((file) => !existsSync(join(installed, file)))).toEqual([]);
     expect(dependencies).toHaveProperty("commander");
+
+    const bundled = globSync("node_modules/{*,@*/*}/package.json", { cwd: installed });
+    expect(bundled).toEqual(
+      expect.arrayContaining(
+        ["ssh2", "protobufjs", "esbuild"].map((one) => `node_modules/${one}/package.json`),
+      ),
+    );
+    expect(bundled).not.toContain("node_modules/cpu-features/package.json");
+    expect(bundled.filter((file) => "scripts" in readJson<object>(join(installed, file)))).toEqual([]);
+  });
+});
+
+describe("the dependencies", () => {
+  type Entry = Partial<
+    Record<"dependencies" | "optionalDependencies" | "devDependencies" | "peerDependencies", Versions>
+  >;
+  const { packages } = readJson<{ packages: Record<string, Entry & { hasInstallScript?: boolean }> }>(
+    join(REPOSITORY, "package-lock.json"),
+  );
+  const own = readJson<Required<Entry> & { bundleDependencies: string[] }>(join(REPOSITORY, "package.json"));
+
+  it("that users download have no install scripts", () => {
+    const needs = (entry: Entry = {}) =>
+      Object.keys({ ...entry.dependencies, ...entry.optionalDependencies });
+    const names = new Set(needs(own).filter((name) => !own.bundleDependencies.includes(name)));
+    for (const name of names) for (const other of needs(packages[`node_modules/${name}`])) names.add(other);
+
+    expect([...names].filter((name) => packages[`node_modules/${name}`]?.hasInstallScript)).toEqual([]);
+  });
+
+  it("have the program of esbuild in the version of the bundled esbuild, which refuses another", () => {
+    expect(new Set(Object.values(own.optionalDependencies))).toEqual(new Set([own.dependencies.esbuild]));
+  });
+
+  it("of an installation from git include all that is bundled, and the peers for their types", () => {
+    const { devDependencies = {} } = readJson<Entry>(
+      join(REPOSITORY, "development/package/compilers/package.json"),
+    );
+
+    expect(Object.keys(devDependencies)).toEqual(
+      expect.arrayContaining([
+        ...own.bundleDependencies,
+        "cdktf",
+        "constructs",
+        "@cdktf/provider-aws",
+        "@cdktf/provider-null",
+      ]),
+    );
   });
 });
