@@ -18,6 +18,8 @@ If a part of the file is refused, the error names the options that leave it out.
 Without --compose, the project has a small web application in web/, PostgreSQL with backups, and a nightly job. Only your address
 reaches it, unless you give --public. The cluster gets the name of the folder.
 
+With --minimal, main.ts is the README's program instead: 1 master and 3 agents on AWS, and one task without a page.
+
 With --domain, the page gets a certificate from Let's Encrypt once that name points to the server. Only your own address may open
 the page, unless you give --public.
 
@@ -46,6 +48,7 @@ Examples:
   $ npx ${COMMAND} new ../blog-cluster --compose ../blog/compose.yaml --host admin@203.0.113.7 --domain blog.example.com
   $ npx ${COMMAND} new ../blog-cluster --compose ../blog/compose.yaml --region us-east-1 --key-pair my-key
   $ npx ${COMMAND} new ../blog/deploy --compose ../blog/compose.yaml --host admin@203.0.113.7 --backup s3:s3.amazonaws.com/my-backups
+  $ npx ${COMMAND} new ../payments --minimal --region us-east-1 --key-pair my-key
   $ npx ${COMMAND} new ../notes`;
 
 const forAws = (flags: string, description: string) =>
@@ -55,6 +58,12 @@ export const command: Command = new Command("new")
   .description("Create a project with an example application, or for a Compose file.")
   .argument("<folder>", "a new or empty folder")
   .option("--compose <file>", "run this Compose file; repeat it for overrides", collect)
+  .addOption(
+    new Option("--minimal", "write only a cluster on AWS with one task, as in the README").conflicts([
+      ...["compose", "host", "hosts"],
+      ...["domain", "public", "backup"],
+    ]),
+  )
   .option(
     "--host <[user@]host[:port]>",
     "run on this server instead of AWS; repeat it for more",

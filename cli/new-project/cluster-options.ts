@@ -22,6 +22,7 @@ export interface ClusterOptions {
   readonly domain?: string;
   readonly backup?: string;
   readonly public?: boolean;
+  readonly minimal?: boolean;
 }
 
 const DESTINATION = /^(?:ssh:\/\/)?(?:([a-z_][\w.-]*)@)?(\w[\w.-]{0,252})(?::([1-9]\d{0,4}))?$/i;

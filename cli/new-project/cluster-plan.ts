@@ -20,6 +20,8 @@ interface CommonPlan {
   /** The user's networks. Without them, the template's placeholder stays. */
   readonly addresses?: readonly string[];
   readonly isPublic: boolean;
+  /** Whether the project is the README's program. */
+  readonly isMinimal?: boolean;
   /** Absent if no port opens. */
   readonly ports?: PortAudience;
   /** The page's host name. */
@@ -44,11 +46,11 @@ export interface BackupPlan extends Pick<CommonPlan, "notes" | "todos"> {
   readonly secrets: Secrets;
 }
 
-/** One machine on AWS. */
+/** A cluster on AWS. */
 export interface AwsPlan extends CommonPlan {
   readonly kind: "aws";
   readonly region: string;
-  readonly masterType: string;
+  readonly masterType?: string;
   readonly keyName?: string;
   readonly privateKeyFile?: string;
 }

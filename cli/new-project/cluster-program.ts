@@ -46,7 +46,9 @@ function onAws(program: string, { region, masterType, keyName, privateKeyFile, a
   const values: Partial<Record<string, string>> = { region, masterType, keyName, privateKeyFile };
   return program
     .replace(REMINDER, keyName && privateKeyFile && addresses ? "" : "$&")
-    .replace(/(?<=myAddresses = ).*(?=;)/, (placeholder) => (addresses ? list(addresses) : placeholder))
+    .replace(/(?<=myAddresses = |adminCidrs: )\[.*\]/, (placeholder) =>
+      addresses ? list(addresses) : placeholder,
+    )
     .replace(/(\w+)(: | = )"[^"]*"/g, (whole, name: string, sign: string) =>
       values[name] === undefined ? whole : name + sign + JSON.stringify(values[name]),
     );

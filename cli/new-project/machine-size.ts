@@ -20,6 +20,9 @@ const BACKUP: MachineSize = { cpus: 0.1, memoryMiB: 128 };
 /** The root disk of a machine that runs tasks. */
 const ROOT_GIB = 50;
 
+/** The root disk of a master that runs none. */
+const MASTER_ROOT_GIB = 20;
+
 /** Current families without special hardware, from 2 GiB on. A t3a.small saves about $2 a month, but fails on the free plan. */
 const ORDINARY = /^(?!t3a\.small)(?:t3a?|[cmr][5-9][ai]?(?:-flex)?)\.(?:small|medium|\d*x?large)$/;
 
@@ -86,6 +89,12 @@ export function machineCosts(type: string, region: string, volumeGiB = 0): Costs
       [ITEMS.volume, ROOT_GIB + volumeGiB],
     ]),
   );
+}
+
+/** The costs of the README's program: a master and three agents, with their addresses and root disks. */
+export function minimalCosts(region: string): Costs {
+  const usage = { "t3.small": 4, [ITEMS.address]: 4, [ITEMS.volume]: MASTER_ROOT_GIB + 3 * ROOT_GIB };
+  return costsIn(region, new Map(Object.entries(usage)));
 }
 
 /** In the order of their prices. */

@@ -46,7 +46,9 @@ export async function newProject(options: NewProjectOptions): Promise<void> {
   let plan: ClusterPlan;
   try {
     plan = await planCluster(options, source?.inspection, around);
-    announce(`writing ${source ? "main.ts" : "main.ts, web/ and new passwords"} to ${project}`);
+    announce(
+      `writing ${source || plan.isMinimal ? "main.ts" : "main.ts, web/ and new passwords"} to ${project}`,
+    );
     writeTemplate(project, plan, source);
     await addPackages(project, origin, options);
   } catch (error) {
@@ -75,7 +77,7 @@ function addPackages(project: string, origin: Origin, { print, signal }: NewProj
 
 /** Prints the notes on a new project, and the next steps. */
 export function printAdvice(
-  { kind, notes, todos, backup }: ClusterPlan,
+  { kind, notes, todos, backup, isMinimal }: ClusterPlan,
   { folder, compose, print }: Pick<NewProjectOptions, "folder" | "compose" | "print">,
   inspection?: Inspection,
 ): void {
@@ -93,11 +95,14 @@ export function printAdvice(
       `\nKeep a copy of ${SECRETS_FILE}${compose ? " and of your .env" : ""} outside this computer, such as in a password manager. Nobody can read the backups without their password.`,
     );
   const passwords = `The passwords are in ${SECRETS_FILE}. Git ignores that file, so keep a copy elsewhere.`;
-  print(`\n${compose ? "The Compose file stays where it is, and each deploy reads it." : passwords} Next:\n`);
+  const files = compose ? "The Compose file stays where it is, and each deploy reads it." : passwords;
+  print(`\n${isMinimal ? "" : `${files} `}Next:\n`);
   const commands = [
     `cd ${shellWord(folder)}`,
-    "npx cdktf-mesos rehearse --keep   # try it on simulated machines; prints a URL, and runs until Ctrl-C",
-    `npx cdktf-mesos deploy            # on ${kind === "aws" ? "AWS" : "your own hosts"}; shows its plan, and asks`,
+    isMinimal
+      ? "npx cdktf-mesos rehearse          # try it on simulated machines"
+      : "npx cdktf-mesos rehearse --keep   # try it on simulated machines; prints a URL, and runs until Ctrl-C",
+    `${`npx ${isMinimal ? "cdktf" : "cdktf-mesos"} deploy`.padEnd(33)} # on ${kind === "aws" ? "AWS" : "your own hosts"}; shows its plan, and asks`,
     ...(backup ? ["npx cdktf-mesos run backup        # makes the first backup now"] : []),
   ];
   for (const command of commands) print(`  ${command}`);

@@ -1,9 +1,17 @@
 import { type AgentKey, keysIn, userAgents } from "../../client/ssh-keys/user-agents";
 import { shellWord } from "../../lib/contracts/shell-word";
+import type { Costs } from "../../lib/guard/costs";
 import { type ClusterOptions, keyPairName, regionName } from "./cluster-options";
 import type { AwsPlan, Workload } from "./cluster-plan";
 import { agentKey, keyFile, keysAmong, projectKey, type ProjectKey } from "./key-file";
-import { cheapestType, DEFAULT_REGION, guessNotes, machineCosts, type MachineType } from "./machine-size";
+import {
+  cheapestType,
+  DEFAULT_REGION,
+  guessNotes,
+  machineCosts,
+  type MachineType,
+  minimalCosts,
+} from "./machine-size";
 import { publicAddress } from "./own-address";
 import { answerTo, type Surroundings } from "./surroundings";
 
@@ -21,6 +29,44 @@ export async function planAws(
   workload: Workload,
   around: Surroundings,
 ): Promise<AwsPlan> {
+  const access = await planAccess(options, "myAddresses", around);
+  const { region } = access;
+  const machine = cheapestType(workload.needs, region);
+  const tooSmall = "No machine is large enough for all services. In main.ts, set agentCount and agentType.";
+  return {
+    ...access,
+    masterType: machine.type,
+    isPublic: workload.isPublic,
+    notes: [
+      ...machineNotes(machine, region, workload),
+      freePlanNote(machine, region, workload),
+      ...guessNotes(workload),
+      OUTAGES,
+    ],
+    todos: machine.fits ? access.todos : [...access.todos, tooSmall],
+  };
+}
+
+/** The same for the README's program, whose machines are given. */
+export async function planMinimal(options: ClusterOptions, around: Surroundings): Promise<AwsPlan> {
+  const access = await planAccess(options, "adminCidrs", around);
+  const notes = [
+    "The cluster is 1 master and 3 agents, each a t3.small, with one task.",
+    costNote(minimalCosts(access.region)),
+  ];
+  return { ...access, isMinimal: true, isPublic: false, notes };
+}
+
+/**
+ * Finds the region, the key and the user's address.
+ *
+ * @param addressName the name under which main.ts has the address
+ */
+async function planAccess(
+  options: ClusterOptions,
+  addressName: string,
+  around: Surroundings,
+): Promise<Omit<AwsPlan, "isPublic" | "notes">> {
   // Scripts get the same project everywhere. Only a question proposes the region of the shell.
   const usual = (around.ask && (around.env.AWS_REGION || around.env.AWS_DEFAULT_REGION)) || DEFAULT_REGION;
   const region = options.region ?? (await answerTo("AWS region", usual, regionName, around));
@@ -31,33 +77,14 @@ export async function planAws(
   // Without a key pair, the user must edit main.ts anyway.
   const addresses =
     options.address ?? (keyName !== undefined || around.ask ? await publicAddress(around) : undefined);
-  const machine = cheapestType(workload.needs, region);
-  const missing = Object.entries({ keyName, privateKeyFile: key, myAddresses: addresses }).flatMap(
+  const missing = Object.entries({ keyName, privateKeyFile: key, [addressName]: addresses }).flatMap(
     ([name, value]) => (value === undefined ? name : []),
   );
   const todos = [
     missing.length > 0 ? `In main.ts, put in your own values for: ${missing.join(", ")}.` : undefined,
-    machine.fits
-      ? undefined
-      : "No machine is large enough for all services. In main.ts, set agentCount and agentType.",
     key?.todo,
-  ];
-  return {
-    kind: "aws",
-    region,
-    keyName,
-    addresses,
-    privateKeyFile: key?.privateKeyFile,
-    masterType: machine.type,
-    isPublic: workload.isPublic,
-    notes: [
-      ...machineNotes(machine, region, workload),
-      freePlanNote(machine, region, workload),
-      ...guessNotes(workload),
-      OUTAGES,
-    ],
-    todos: todos.filter((todo) => todo !== undefined),
-  };
+  ].filter((todo) => todo !== undefined);
+  return { kind: "aws", region, keyName, addresses, privateKeyFile: key?.privateKeyFile, todos };
 }
 
 async function privateKey(
@@ -112,14 +139,17 @@ function machineNotes(
   region: string,
   { volumeGiB }: Workload,
 ): string[] {
-  const { monthly, parts, unknown } = machineCosts(type, region, volumeGiB);
+  return [
+    `The cluster is one ${type} with ${cpus} vCPU and ${memoryMiB / 1024} GiB.`,
+    costNote(machineCosts(type, region, volumeGiB)),
+  ];
+}
+
+function costNote({ region, monthly, parts, unknown }: Costs): string {
   const list = parts
     .map((part) => `${part.name} ${part.monthly === undefined ? "(unknown)" : `$${part.monthly.toFixed(2)}`}`)
     .join(", ");
-  return [
-    `The cluster is one ${type} with ${cpus} vCPU and ${memoryMiB / 1024} GiB.`,
-    unknown.length === parts.length
-      ? `We know no prices for ${region}; check that region's name.`
-      : `It costs ${unknown.length > 0 ? "at least " : ""}$${monthly.toFixed(0)} a month in ${region}, without traffic and taxes: ${list}.`,
-  ];
+  return unknown.length === parts.length
+    ? `We know no prices for ${region}; check that region's name.`
+    : `It costs ${unknown.length > 0 ? "at least " : ""}$${monthly.toFixed(0)} a month in ${region}, without traffic and taxes: ${list}.`;
 }

@@ -8,13 +8,13 @@ import { checkDomain, domainAdvice } from "./domain";
 import { EXAMPLE } from "./cluster-program";
 import { needsOf } from "./machine-size";
 import { pageFlags, pageNotes } from "./page-choice";
-import { planAws } from "./plan-aws";
+import { planAws, planMinimal } from "./plan-aws";
 import { planHosts } from "./plan-hosts";
 import { portAdvice } from "./port-advice";
 import type { Surroundings } from "./surroundings";
 
 /**
- * Decides on the cluster for a Compose file, or else for the example.
+ * Decides on the cluster for a Compose file, for the README's program, or else for the example.
  *
  * By default, only the user reaches the application. It may have an installer that makes its first visitor the administrator.
  *
@@ -25,6 +25,7 @@ export async function planCluster(
   compose: Inspection | undefined,
   around: Surroundings,
 ): Promise<ClusterPlan> {
+  if (options.minimal) return planMinimal(options, around);
   // The file's own proxy serves the domain without a route.
   const domain = compose?.ports.ownProxy ? undefined : options.domain;
   if (domain !== undefined) checkDomain(domain, compose);

@@ -16,9 +16,9 @@ const PLACEHOLDER = "my-app";
 /** Files that npm would not pack under their real names. */
 const RENAMED: Readonly<Record<string, string>> = { gitignore: ".gitignore" };
 
-/** Writes the files of a project into a folder: for a Compose file, or else with the example and new passwords. */
+/** Writes the files of a project into a folder: for a Compose file, with the README's program, or else with the example and new passwords. */
 export function writeTemplate(folder: string, plan: ClusterPlan, compose?: ComposeSource): void {
-  const { kind, backup } = plan;
+  const { kind, backup, isMinimal } = plan;
   const program = (template: string): string => {
     const text = clusterProgram(template, plan, compose?.inspection.acmeEmail);
     const whole = compose ? composeProgram(text, compose, plan) : exampleProgram(text, plan);
@@ -26,7 +26,8 @@ export function writeTemplate(folder: string, plan: ClusterPlan, compose?: Compo
   };
   const name = projectName(folder);
   const cluster = kind === "aws" ? name : hostClusterName(folder);
-  for (const each of ["common", ...(compose ? ["compose", `compose-${kind}`] : ["example", kind])]) {
+  const parts = compose ? ["compose", `compose-${kind}`] : isMinimal ? ["minimal"] : ["example", kind];
+  for (const each of ["common", ...parts]) {
     const part = path.join(TEMPLATE, each);
     for (const file of fs.readdirSync(part, { recursive: true, encoding: "utf8" })) {
       const [from, to] = [path.join(part, file), path.join(folder, RENAMED[file] ?? file)];
@@ -39,6 +40,7 @@ export function writeTemplate(folder: string, plan: ClusterPlan, compose?: Compo
       fs.writeFileSync(to, file === "main.ts" ? program(text) : text);
     }
   }
-  const passwords = compose ? {} : { database_password: newPassword(), backup_password: newPassword() };
+  const passwords =
+    compose || isMinimal ? {} : { database_password: newPassword(), backup_password: newPassword() };
   writeSecrets(folder, { ...passwords, ...backup?.secrets });
 }
