@@ -222,6 +222,7 @@ export const STAGES: readonly Stage[] = [
           npm("build -- --python --source-code"),
           `${NEWEST_JQ} ${npm("test:package new examples compose cdktn")}`,
           `${NEWEST_JQ} ${npm("test:package template git")}`,
+          `${NEWEST_JQ} ${npm("test:package readme pnpm yarn")}`,
           `${NEWEST_JQ} ${npm("test:package python")}`,
         ],
       },

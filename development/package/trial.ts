@@ -5,7 +5,8 @@ import { tryCdktn } from "./try-cdktn";
 import { tryCompose } from "./try-compose";
 import { tryExamples } from "./try-examples";
 import { tryGit } from "./try-git";
-import { tryNew } from "./try-new";
+import { tryPnpm, tryYarn } from "./try-managers";
+import { tryNew, tryReadme } from "./try-new";
 import { tryPacked } from "./try-packed";
 import { tryPython } from "./try-python";
 import { tryTemplate } from "./try-template";
@@ -21,7 +22,15 @@ const INSTALLED: Trials = {
 };
 
 /** Each of these begins in an empty folder. */
-const OTHERS: Trials = { new: tryNew, template: tryTemplate, git: tryGit, python: tryPython };
+const OTHERS: Trials = {
+  new: tryNew,
+  readme: tryReadme,
+  template: tryTemplate,
+  git: tryGit,
+  pnpm: tryPnpm,
+  yarn: tryYarn,
+  python: tryPython,
+};
 
 /** Runs the trials that are named, or all, with what `npm run build -- --python` wrote to `dist/`. */
 function runTrials(names: readonly string[]): void {

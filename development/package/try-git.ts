@@ -3,10 +3,11 @@ import { dirname, join } from "node:path";
 import { macosPath } from "../macos/macos-path";
 import { commandsBelow } from "./documented";
 import { checkTypes, readmeProgram, readPage, runCommands, synthesize } from "./project";
+import { rehearseWithCdktf } from "./rehearse";
 import { checkInstalled } from "./shipped-files";
 import { REPOSITORY } from "../repository";
 
-/** Tries the installation from git with only the programs that a user has on macOS. */
+/** Tries the installation from git with only the programs that a user has on macOS. Then it deploys with cdktf. */
 export function tryGit(project: string): void {
   const { PATH } = process.env;
   process.env.PATH = macosPath(dirname(project));
@@ -15,11 +16,13 @@ export function tryGit(project: string): void {
   } finally {
     process.env.PATH = PATH;
   }
+  runCommands(project, commandsBelow("The cdktf command", readPage("docs/install.md")));
+  rehearseWithCdktf(project);
 }
 
 /**
  * Installs library and commands from git, as from a repository on a server, and synthesizes the README's program, as an ES module here and
- * CommonJS in the other trials. Those deploy it: here only the way to the library is another.
+ * CommonJS in the other trials.
  */
 function installAndSynthesize(project: string): void {
   writeFileSync(
@@ -30,7 +33,7 @@ function installAndSynthesize(project: string): void {
   runCommands(project, install.replaceAll("/path/to/cdktf-mesos", REPOSITORY));
 
   const program = readmeProgram().replaceAll('/lib/provider"', '/lib/provider/index.js"');
-  runCommands(project, "npm install typescript");
+  runCommands(project, "npm install typescript @types/node");
   checkTypes(project, { program });
   synthesize(project, program, "installed from git, an ES module");
   checkInstalled(REPOSITORY, project);

@@ -1,11 +1,13 @@
 import { dirname, join } from "node:path";
 import { macosPath } from "../macos/macos-path";
 import { command } from "./command";
-import { rehearse } from "./rehearse";
+import { commandsBelow } from "./documented";
+import { readPage, runCommands } from "./project";
+import { rehearse, rehearseWithCdktf } from "./rehearse";
 import { REPOSITORY } from "../repository";
 
 /**
- * Creates a project from the clone, as the README does, with only the programs of macOS. Then it rehearses the project unchanged.
+ * Creates a project from the clone with only the programs of macOS. Then it rehearses the project unchanged.
  * CI cannot pull the base image of its Dockerfile.
  */
 export function tryNew(project: string): void {
@@ -22,4 +24,12 @@ export function tryNew(project: string): void {
     "--public",
   );
   rehearse(project, ["--no-build"]);
+}
+
+/** Creates the README's first project with its command, and deploys it unchanged with cdktf. */
+export function tryReadme(project: string): void {
+  const [create = ""] =
+    /^npx cdktf-mesos new [^#\n]*/m.exec(commandsBelow("In your own stack", readPage("README.md"))) ?? [];
+  runCommands(REPOSITORY, create.replace("../payments", project));
+  rehearseWithCdktf(project);
 }

@@ -7,16 +7,6 @@ import { readPage } from "../../../development/package/project";
 
 const REPOSITORY = join(__dirname, "../../..");
 
-it("the README installs the package with one command, adds cdktf as the manual does, and deploys", () => {
-  const firstScreen = readPage("README.md").split("\n").slice(0, 40).join("\n");
-  const addCdktf = commandsBelow("The cdktf command", readPage("docs/install.md"));
-
-  expect(commandsBelow("In your own stack", firstScreen).split(addCdktf)).toEqual([
-    expect.stringMatching(/^npm install [^\n;&|]+\n$/),
-    expect.stringMatching(/^npx cdktf deploy /),
-  ]);
-});
-
 describe("the manual's commands that add the cdktf command", () => {
   const folder = mkdtempSync(join(tmpdir(), "cdktf-mesos-readme-"));
   const commands = commandsBelow("The cdktf command", readPage("docs/install.md"));
