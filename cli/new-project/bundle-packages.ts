@@ -2,8 +2,8 @@ import { cpSync, existsSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { readJson, type Versions, writeJson } from "./json-file";
 
-/** Files that Node does not load: packages below a package, which are copied only if it needs them, types and source maps. */
-const UNUSED = /(?:^|\/)node_modules$|\.(?:[cm]?ts|map)$/;
+/** Source maps, sources in TypeScript, and the packages below a package, which are copied only if it needs them. */
+const UNUSED = /(?:^|\/)node_modules$|\.map$|(?<!\.d)\.ts$/;
 
 /**
  * Copies packages and their dependencies into a stage, because npm packs a bundled package only from there, and not through a link.

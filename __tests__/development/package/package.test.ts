@@ -95,6 +95,7 @@ describe("files of a package", () => {
 
   it("for npm include every command that a clone has, and its dependencies", () => {
     writeFileSync(join(installed, "package.json"), JSON.stringify({ name: "library" }));
+    mkdirSync(join(installed, "lib"));
 
     addCommands(REPOSITORY, installed);
 
