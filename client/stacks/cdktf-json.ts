@@ -1,7 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { succeeds } from "../../lib/contracts/attempt";
 import { shellWord } from "../../lib/contracts/shell-word";
 
 /** The fields of a `cdktf.json` that are used here. */
@@ -53,8 +52,13 @@ export function readCdktfJson(directory: string): CdktfJson {
 /** The command that runs a project's program. `npx tsx FILE` becomes our own tsx if the project has none, which npx would download. */
 export function appCommand(directory: string): string | undefined {
   const { app } = readCdktfJson(directory);
-  const isMissing = () => !succeeds(() => require.resolve("tsx/package.json", { paths: [directory] }));
-  return app?.replace(/^npx tsx(?= [\w./])/, (tsx) => (isMissing() ? bundledTsx() : tsx));
+  return app?.replace(/^npx tsx(?= [\w./])/, (tsx) => (hasTsx(resolve(directory)) ? tsx : bundledTsx()));
+}
+
+/** Looks where npx does. `require` would also find ours, through the NODE_PATH that pnpm sets. */
+function hasTsx(folder: string): boolean {
+  if (existsSync(join(folder, "node_modules/.bin/tsx"))) return true;
+  return dirname(folder) !== folder && hasTsx(dirname(folder));
 }
 
 function bundledTsx(): string {

@@ -33,7 +33,7 @@ test("npx tsx becomes the bundled tsx, unless the project has its own", () => {
   expect(app).not.toContain("npx");
   expect(execSync(app, { cwd: directory, encoding: "utf8" })).toBe("Task\n");
 
-  mkdirSync(join(directory, "node_modules/tsx"), { recursive: true });
-  writeFileSync(join(directory, "node_modules/tsx/package.json"), "{}");
+  mkdirSync(join(directory, "node_modules/.bin"), { recursive: true });
+  writeFileSync(join(directory, "node_modules/.bin/tsx"), "");
   expect(appCommand(directory)).toBe("npx tsx main.ts");
 });
