@@ -1,4 +1,6 @@
 /** Hosts whose logins and ids come from the resources of another provider. */
+// cdktf runs outside the sandbox of a test, so it does not use the global console.
+import console from "node:console";
 import { TerraformResource, type TerraformStack, TerraformVariable, Testing } from "cdktf";
 import { type ClusterHost, HostCluster, type HostClusterProps, MesosTask } from "../../../lib";
 import { machinesIn } from "../../../lib/contracts/provisioner-format";
