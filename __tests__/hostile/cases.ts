@@ -188,6 +188,9 @@ const balancer = (stack: TerraformStack, props: Partial<LoadBalancerProps>) =>
     cidrs: ["192.0.2.0/24"],
     ...props,
   });
+const LISTENER = "arn:aws:elasticloadbalancing:eu-west-1:123456789012:listener/app/shared/1/7";
+const joining = (stack: TerraformStack, props: Partial<LoadBalancerProps>) =>
+  balancer(stack, { listener: LISTENER, domainName: "shop.example.com", ...props });
 const outbound = (stack: TerraformStack, rule: Partial<OutboundRule>) =>
   cluster(stack, { outbound: [{ port: 587, cidrs: ["192.0.2.0/24"], ...rule }] });
 const taskOnAws = (stack: TerraformStack) =>
@@ -371,6 +374,15 @@ export const TEXTS: Places<string> = {
   "LoadBalancerProps.hostedZoneId": {
     like: ["ZONE77"],
     put: (stack, hostedZoneId) => balancer(stack, { hostedZoneId, domainName: "shop.example.com" }),
+  },
+  "LoadBalancerProps.listener": { like: [LISTENER], put: (stack, listener) => joining(stack, { listener }) },
+  "LoadBalancerProps.otherDomainNames": {
+    like: ["api7.example.com"],
+    put: (stack, name) => joining(stack, { otherDomainNames: [name] }),
+  },
+  "LoadBalancerProps.securityGroupId": {
+    like: ["sg-077"],
+    put: (stack, securityGroupId) => joining(stack, { securityGroupId }),
   },
   "MachineImage.fromId.imageId": {
     like: ["ami-77"],
@@ -1303,6 +1315,7 @@ export const NUMBERS: Places<number> = {
     named: "healthCheck.timeoutSec",
   },
   "LoadBalancerProps.port": { like: [81], put: (stack, port) => balancer(stack, { port }) },
+  "LoadBalancerProps.priority": { like: [77], put: (stack, priority) => joining(stack, { priority }) },
   "MachineSize.cpus": {
     like: [7],
     put: (stack, cpus) => cluster(stack, { agentResources: { cpus, memoryMiB: 4096 } }),

@@ -126,7 +126,7 @@ export class DeclaredRoutes {
       const hasCertificate = route.certificate?._kind === "own" || isOrdered(route, options);
       if (balancer?.proxies === undefined ? hasCertificate : balancer.isPlain !== true) return [];
       const fix = balancer?.isPlain
-        ? "the LoadBalancer a 'certificateArn'"
+        ? "the LoadBalancer a 'certificateArn' or a 'listener' with HTTPS"
         : "it a public host name or a certificate of your own";
       return (
         `${path}: 'routes' must have a certificate if they have a password, got none for ${title}, so browsers would send it in ` +

@@ -13,6 +13,8 @@ interface Kind {
   readonly property: string;
   /** The class for a rule of its own. */
   readonly instead: string;
+  /** Another fix. */
+  readonly other?: string;
 }
 
 const KINDS: Readonly<Record<string, Kind>> = {
@@ -27,6 +29,7 @@ const KINDS: Readonly<Record<string, Kind>> = {
     inline: "egress",
     property: "egress",
     instead: "VpcSecurityGroupEgressRule",
+    other: ". For the group of a joined listener, you can set 'addOutboundRule' to false instead",
   },
   aws_route: { owner: "route_table_id", inline: "route", property: "route", instead: "Route" },
   aws_iam_role_policy: {
@@ -63,7 +66,7 @@ export function inlineRuleProblems(scope: IConstruct, resources: readonly Declar
       .map(
         ({ node }) =>
           `${node.path}: '${kind.property}' must be left out, because Terraform would delete what ${scope.node.path} adds to it; ` +
-          `declare each entry as a resource ${kind.instead}, and import those that are deployed`,
+          `declare each entry as a resource ${kind.instead}, and import those that are deployed${kind.other ?? ""}`,
       );
   });
 }

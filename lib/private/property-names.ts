@@ -25,7 +25,7 @@ export const PROPERTY_NAMES = {
   HostVolumeProps: "host deleteOnRemoval:boolean useKeptData:boolean startEmpty:boolean",
   LauncherOptions: "directory repair protection:Protection fixedAddresses:boolean forget:boolean dependsOn:ITerraformDependable[]",
   LimitOptions: "memoryLimitMiB:number ulimits:TaskUlimit{} capabilities:[] seccomp:boolean",
-  LoadBalancerProps: "cluster:MesosCluster port:number cidrs:[] healthCheckPath domainName hostedZoneId certificateArn accessLogBucket internetFacing:boolean provider:TerraformProvider",
+  LoadBalancerProps: "cluster:MesosCluster port:number cidrs:[] healthCheckPath domainName hostedZoneId certificateArn accessLogBucket internetFacing:boolean listener:any otherDomainNames:[] priority:number securityGroupId addOutboundRule:boolean https:boolean provider:TerraformProvider",
   MachineSize: "cpus:number memoryMiB:number",
   MailOptions: "to:[] sender server port:number user password:TaskSecret requireTls:boolean",
   MesosClusterAttributes: "clusterName masters:MesosHost[] masterUrl ssh:SshAccess plainMesos:boolean agentCount:number mastersRunTasks:boolean agentResources:MachineSize masterType masterRoleArn agentRoleArns:[] provider:TerraformProvider directory repair protection:Protection fixedAddresses:boolean forget:boolean dependsOn:ITerraformDependable[]",

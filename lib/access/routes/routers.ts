@@ -93,6 +93,8 @@ export class Routers extends Construct {
   );
   /** The ports of the agents to which application load balancers forward. */
   public readonly balancedPorts = new Set<number>();
+  /** The host names that they forward to the routers. `*` stands for any labels. */
+  public readonly balancedHosts: string[] = [];
   private front?: { readonly path: string; readonly balancer: RouterBalancer };
   private readonly balancerUrls = new Map<TerraformStack, string>();
   private readonly machines = new Map<string, MesosHost>();

@@ -21,6 +21,12 @@ const CHECKS = 2;
 /** The form of a domain name. */
 export const DOMAIN_NAME = /^(?:[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?\.)+[a-z][a-z0-9-]{0,61}[a-z0-9]$/;
 
+/** The same, which may begin with a wildcard. */
+export const DOMAIN_PATTERN = new RegExp(DOMAIN_NAME.source.replace("^", "^(?:\\*\\.)?"));
+
+/** The attributes by which others refer to a load balancer. */
+export type Balancer = Pick<AwsLb, "arn" | "dnsName" | "zoneId">;
+
 /** Names of a kind of load balancer. */
 export interface BalancerKind {
   /** For the names and tags of its resources. */
@@ -29,24 +35,36 @@ export interface BalancerKind {
   readonly title: string;
 }
 
+/** Those of an application load balancer. */
+export const APPLICATION_BALANCER: BalancerKind = { name: "balancer", title: "load balancer" };
+
 /** Creates the resources that both kinds of load balancer have, directly in the scope of the balancer. */
 export class BalancerParts {
-  private readonly groupId: string;
+  /** Id of the balancer's security group. */
+  public readonly groupId: string;
 
+  /** @param groupId that of an existing balancer */
   constructor(
     private readonly scope: Construct,
     private readonly cluster: MesosCluster,
     private readonly kind: BalancerKind,
+    groupId?: string,
   ) {
-    const { clusterName, network } = cluster;
-    this.groupId = new AwsSecurityGroup(scope, "Group", {
+    this.groupId = groupId ?? this.createGroup();
+  }
+
+  private createGroup(): string {
+    const { scope, kind } = this;
+    const { clusterName, network } = this.cluster;
+    const { id } = new AwsSecurityGroup(scope, "Group", {
       vpcId: network.vpcId,
       namePrefix: `${clusterName}-${kind.name}-`,
       description: `${kind.title} of the Mesos cluster ${clusterName}`,
       tags: this.tags(),
       lifecycle: { createBeforeDestroy: true },
-    }).id;
-    warnOfManyRules(scope, this.groupId, kind.title);
+    });
+    warnOfManyRules(scope, id, kind.title);
+    return id;
   }
 
   /** Tags of the balancer, or of one of its parts. */
@@ -74,7 +92,7 @@ export class BalancerParts {
   }
 
   /** Lets the balancer connect to a port of the agents. */
-  public allowToAgents(id: string, port: number, ipProtocol = "tcp"): void {
+  public allowToAgents(id: string, port: number, ipProtocol = "tcp", addsOutbound = true): void {
     const rule = {
       ipProtocol,
       fromPort: port,
@@ -83,11 +101,12 @@ export class BalancerParts {
       tags: this.tags("to-agents"),
     };
     const agents = this.cluster.agentSecurityGroupId;
-    new AwsEgressRule(this.scope, `${id}ToAgents`, {
-      securityGroupId: this.groupId,
-      referencedSecurityGroupId: agents,
-      ...rule,
-    });
+    if (addsOutbound)
+      new AwsEgressRule(this.scope, `${id}ToAgents`, {
+        securityGroupId: this.groupId,
+        referencedSecurityGroupId: agents,
+        ...rule,
+      });
     new AwsIngressRule(this.scope, `${id}AgentsFrom`, {
       securityGroupId: agents,
       referencedSecurityGroupId: this.groupId,
@@ -130,14 +149,15 @@ export function healthCheck(path: string): AwsHealthCheck {
  * @param property the one that has the name
  */
 export function aliasOf(
-  { dnsName, zoneId, node }: AwsLb,
+  scope: Construct,
+  { dnsName, zoneId }: Balancer,
   property = "domainName",
 ): Pick<AwsRecordConfig, "type" | "alias" | "lifecycle"> {
   const labels = (name: string) => `length(split(".", trimsuffix(${name}, ".")))`;
   const inZone = {
     condition: `\${${labels("self.fqdn")} == ${labels("self.name")}}`,
     errorMessage:
-      `${node.scope?.node.path}: '${property}' must be in the zone of 'hostedZoneId', got "\${self.name}", which became ` +
+      `${scope.node.path}: '${property}' must be in the zone of 'hostedZoneId', got "\${self.name}", which became ` +
       `"\${self.fqdn}"; correct the name or the zone, and deploy again`,
   };
   return {

@@ -1,4 +1,3 @@
-import type { Lb as AwsLb } from "@cdktf/provider-aws/lib/lb";
 import { LbListener as AwsListener } from "@cdktf/provider-aws/lib/lb-listener";
 import { LbTargetGroup as AwsTargetGroup } from "@cdktf/provider-aws/lib/lb-target-group";
 import { LbTargetGroupAttachment as AwsTargetGroupAttachment } from "@cdktf/provider-aws/lib/lb-target-group-attachment";
@@ -12,8 +11,16 @@ import { Network } from "../../network/network";
 import { followProvider } from "../../private/aws-provider";
 import { requireAwsProvider } from "../../private/aws-provider-version";
 import { checkedProps } from "../../private/checked-props";
-import { aliasOf, BalancerParts, DOMAIN_NAME, healthCheck } from "./balancer-parts";
+import {
+  aliasOf,
+  APPLICATION_BALANCER,
+  type Balancer,
+  BalancerParts,
+  DOMAIN_NAME,
+  healthCheck,
+} from "./balancer-parts";
 import { validateOpenPort } from "../../access/firewall/firewall";
+import { JoinedListener, validateListener } from "./joined-listener";
 import type { LoadBalancerProps } from "./load-balancer-props";
 import { ROUTER_PORTS, SSH_PORT } from "../../contracts/ports";
 import { invalid, shown, validateForm, validateIdentifier } from "../../private/value-checks";
@@ -33,13 +40,22 @@ const TLS_POLICY = "ELBSecurityPolicy-TLS13-1-2-Res-2021-06";
  *
  * Creating or deleting it takes some minutes. Your certificate, zone and log bucket stay. It has no web firewall, and no deletion
  * protection, so that one destroy removes everything.
+ *
+ * With `listener`, it adds rules to a load balancer of your own instead, and a destroy removes only those and the target group.
  */
 export class LoadBalancer extends Construct {
   /** URL of the load balancer, like `https://shop.example.com`. */
   public readonly url: string;
   /** DNS name that AWS gives the load balancer. */
   public readonly dnsName: string;
-  private readonly parts: BalancerParts;
+  /** Id of AWS's Route 53 zone for `dnsName`, which an alias record needs. */
+  public readonly zoneId: string;
+  /** ARN of the load balancer, as for a web firewall. */
+  public readonly arn: string;
+  /** ARN of the listener that forwards to the agents: that for HTTPS if there is one. */
+  public readonly listenerArn: string;
+  /** ARN of the target group with the agents. */
+  public readonly targetGroupArn: string;
 
   constructor(
     scope: Construct,
@@ -51,13 +67,45 @@ export class LoadBalancer extends Construct {
     validateLoadBalancer(this, props);
     requireAwsProvider(this);
     followProvider(this, props.cluster, props.provider);
-    const { cluster, port, accessLogBucket, internetFacing = true } = props;
+    const { cluster, port } = props;
     preservePath(this, [`balancer ${cluster.clusterName} ${port}`]);
-    this.register();
-    const parts = (this.parts = new BalancerParts(this, cluster, {
-      name: "balancer",
-      title: "load balancer",
-    }));
+    const joined = props.listener === undefined ? undefined : new JoinedListener(this, "Joined", props);
+    const isHttps = joined?.isHttps ?? props.certificateArn !== undefined;
+    this.register(isHttps, joined);
+    const parts = joined?.parts ?? new BalancerParts(this, cluster, APPLICATION_BALANCER);
+    const balancer = joined?.balancer ?? this.createBalancer(parts);
+    this.targetGroupArn = this.createTargets(joined ?? this, parts);
+    joined?.forward(this.targetGroupArn, leadsToRouters(props));
+    this.listenerArn = joined?.listenerArn ?? this.listen(balancer, parts);
+    this.nameIt(balancer);
+    this.dnsName = balancer.dnsName;
+    this.zoneId = balancer.zoneId;
+    this.arn = balancer.arn;
+    this.url = `${isHttps ? "https" : "http"}://${props.domainName ?? this.dnsName}`;
+    cluster._registry.output.addUrl(this, this.url, joined?.isInternal ?? props.internetFacing === false);
+    if (leadsToRouters(props)) cluster._routers.addUrl(this, this.url);
+  }
+
+  /** Tells the cluster to which port of its agents it forwards. */
+  private register(isHttps: boolean, joined?: JoinedListener): void {
+    const { props } = this;
+    const { cluster, port, cidrs } = props;
+    const { exposure, servedPorts } = cluster._registry;
+    servedPorts.add(port);
+    cluster._routers.balancedPorts.add(port);
+    exposure.open(this, { port, cidrs, via: "load balancer", name: this.node.path });
+    // Other machines may be in the group of a balancer that is not ours.
+    if (joined) exposure.open(this, { port, cidrs: [], via: "security group", name: this.node.id });
+    if (leadsToRouters(props)) {
+      const { vpcCidr, secondaryCidrs = [] } = cluster.network;
+      cluster._routers.putBehind(this, { proxies: [vpcCidr, ...secondaryCidrs], isPlain: !isHttps });
+      cluster._routers.balancedHosts.push(...(joined?.hosts ?? ["*"]));
+    }
+  }
+
+  private createBalancer(parts: BalancerParts): Balancer {
+    const { props } = this;
+    const { accessLogBucket, internetFacing = true } = props;
     const tls = props.certificateArn !== undefined;
     const { ipv4, ipv6 } = byFamily(props.cidrs);
     const allow = (family: string, cidrs: string[]) => {
@@ -66,8 +114,8 @@ export class LoadBalancer extends Construct {
     };
     allow("", ipv4);
     if (ipv6.length > 0) allow("Ipv6", ipv6);
-    parts.allowToAgents("", port);
-    const balancer = parts.createBalancer({
+    parts.allowToAgents("", props.port);
+    return parts.createBalancer({
       loadBalancerType: "application",
       internal: !internetFacing,
       subnets: subnetsOf(props),
@@ -76,43 +124,17 @@ export class LoadBalancer extends Construct {
       dropInvalidHeaderFields: true,
       accessLogs: accessLogBucket === undefined ? undefined : { bucket: accessLogBucket, enabled: true },
     });
-    const targets = this.createTargets();
-    this.listen(balancer, targets);
-    this.nameIt(balancer);
-    this.dnsName = balancer.dnsName;
-    this.url = `${tls ? "https" : "http"}://${props.domainName ?? this.dnsName}`;
-    cluster._registry.output.addUrl(this, this.url, !internetFacing);
-    if (leadsToRouters(props)) cluster._routers.addUrl(this, this.url);
   }
 
-  /** Tells the cluster to which port of its agents it forwards. */
-  private register(): void {
-    const { props } = this;
-    const { cluster, port } = props;
-    cluster._registry.servedPorts.add(port);
-    cluster._routers.balancedPorts.add(port);
-    cluster._registry.exposure.open(this, {
-      port,
-      cidrs: props.cidrs,
-      via: "load balancer",
-      name: this.node.path,
-    });
-    if (leadsToRouters(props)) {
-      const { vpcCidr, secondaryCidrs = [] } = cluster.network;
-      const isPlain = props.certificateArn === undefined;
-      cluster._routers.putBehind(this, { proxies: [vpcCidr, ...secondaryCidrs], isPlain });
-    }
-  }
-
-  private createTargets(): string {
+  private createTargets(scope: Construct, parts: BalancerParts): string {
     const { cluster, port, healthCheckPath } = this.props;
-    const { arn } = new AwsTargetGroup(this, "Targets", {
+    const { arn } = new AwsTargetGroup(scope, "Targets", {
       vpcId: cluster.network.vpcId,
       port,
       protocol: "HTTP",
       targetType: "instance",
       healthCheck: healthCheck(healthCheckPath ?? (leadsToRouters(this.props) ? ROUTER_HEALTH_PATH : "/")),
-      tags: this.parts.tags(),
+      tags: parts.tags(),
       // A changed port replaces the group, and the old one is in use until the listener has moved.
       lifecycle: { createBeforeDestroy: true },
     });
@@ -120,7 +142,7 @@ export class LoadBalancer extends Construct {
     const masters = cluster._registry.agents.masters?.count ?? 0;
     cluster._eachAgent(
       ({ instanceId }, number, key) =>
-        new AwsTargetGroupAttachment(this, number > masters ? `Agent${number - masters}` : key, {
+        new AwsTargetGroupAttachment(scope, number > masters ? `Agent${number - masters}` : key, {
           targetGroupArn: arn,
           targetId: instanceId as string,
           port,
@@ -129,37 +151,42 @@ export class LoadBalancer extends Construct {
     return arn;
   }
 
-  private listen(balancer: AwsLb, targetGroupArn: string): void {
+  /** @returns the ARN of the listener that forwards */
+  private listen(balancer: Balancer, parts: BalancerParts): string {
     const { certificateArn } = this.props;
-    const forward = [{ type: "forward", targetGroupArn }];
+    const forward = [{ type: "forward", targetGroupArn: this.targetGroupArn }];
     const redirect = [
       { type: "redirect", redirect: { protocol: "HTTPS", port: "443", statusCode: "HTTP_301" } },
     ];
-    new AwsListener(this, "Http", {
+    const http = new AwsListener(this, "Http", {
       loadBalancerArn: balancer.arn,
       port: 80,
       protocol: "HTTP",
       defaultAction: certificateArn === undefined ? forward : redirect,
-      tags: this.parts.tags(80),
+      tags: parts.tags(80),
     });
-    if (certificateArn === undefined) return;
-    new AwsListener(this, "Https", {
+    if (certificateArn === undefined) return http.arn;
+    return new AwsListener(this, "Https", {
       loadBalancerArn: balancer.arn,
       port: 443,
       protocol: "HTTPS",
       sslPolicy: TLS_POLICY,
       certificateArn,
       defaultAction: forward,
-      tags: this.parts.tags(443),
-    });
+      tags: parts.tags(443),
+    }).arn;
   }
 
-  private nameIt(balancer: AwsLb): void {
+  private nameIt(balancer: Balancer): void {
     const { domainName, hostedZoneId } = this.props;
     if (domainName === undefined || hostedZoneId === undefined) return;
-    new AwsRoute53Record(this, "Record", { zoneId: hostedZoneId, name: domainName, ...aliasOf(balancer) });
+    new AwsRoute53Record(this, "Record", {
+      zoneId: hostedZoneId,
+      name: domainName,
+      ...aliasOf(this, balancer),
+    });
     if (byFamily(this.props.cidrs).ipv6.length === 0) return;
-    const record = { zoneId: hostedZoneId, name: domainName, ...aliasOf(balancer), type: "AAAA" };
+    const record = { zoneId: hostedZoneId, name: domainName, ...aliasOf(this, balancer), type: "AAAA" };
     new AwsRoute53Record(this, "Ipv6Record", record);
   }
 }
@@ -208,7 +235,7 @@ const CERTIFICATE_ARN = /^arn:aws[a-z-]*:acm:[a-z0-9-]+:\d{12}:certificate\/[A-Z
 /** Refuses values that AWS would refuse only once the cluster is up. */
 function validateLoadBalancer(scope: Construct, props: LoadBalancerProps): void {
   const { cluster, domainName, hostedZoneId, certificateArn, healthCheckPath, accessLogBucket } = props;
-  validateSubnets(scope, props);
+  if (props.listener === undefined) validateSubnets(scope, props);
   validateOpenPort(scope, props.port, SSH_PORT, props.cluster._registry.mastersRunTasks);
   if (cluster._routers.options !== undefined && props.port === ROUTER_HTTPS) {
     throw new ValidationError(
@@ -217,7 +244,8 @@ function validateLoadBalancer(scope: Construct, props: LoadBalancerProps): void 
     );
   }
   validateCidrs(scope, "cidrs", props.cidrs, { allowsIpv6: true });
-  validateIpv6(scope, props);
+  if (props.listener === undefined) validateIpv6(scope, props);
+  validateListener(scope, props);
   validateForm(
     scope,
     "healthCheckPath",

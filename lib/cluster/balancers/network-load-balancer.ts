@@ -11,11 +11,11 @@ import { followProvider } from "../../private/aws-provider";
 import { requireAwsProvider } from "../../private/aws-provider-version";
 import { validateKinds } from "../../private/property-kinds";
 import { checkedProps } from "../../private/checked-props";
-import { aliasOf, BalancerParts, DOMAIN_NAME, healthCheck } from "./balancer-parts";
+import { aliasOf, BalancerParts, DOMAIN_PATTERN, healthCheck } from "./balancer-parts";
 import type { MesosCluster } from "../aws/mesos-cluster";
 import { BALANCED_DNS_PORT, DNS_PORT, ROUTER_PORTS } from "../../contracts/ports";
 import type { ClusterPort } from "../../access/routes/published-ports";
-import { shown, validateForm, validateIdentifier } from "../../private/value-checks";
+import { invalid, shown, validateForm, validateIdentifier } from "../../private/value-checks";
 import { withMetadata } from "../../private/with-metadata";
 import { preservePath } from "../../private/rename-guard";
 
@@ -80,6 +80,10 @@ interface Listening {
 export class NetworkLoadBalancer extends Construct {
   /** DNS name that AWS gives the load balancer. */
   public readonly dnsName: string;
+  /** Id of AWS's Route 53 zone for `dnsName`, which an alias record needs. */
+  public readonly zoneId: string;
+  /** ARN of the load balancer. */
+  public readonly arn: string;
   readonly #parts: BalancerParts;
   readonly #balancer: AwsLb;
   readonly #ports = new Map<number, Listening>();
@@ -114,8 +118,35 @@ export class NetworkLoadBalancer extends Construct {
     this.node.addValidation({ validate: () => this.#problems() });
     this.#nameIt(this.#balancer);
     this.dnsName = this.#balancer.dnsName;
+    this.zoneId = this.#balancer.zoneId;
+    this.arn = this.#balancer.arn;
     cluster._routers.addUrl(this, `http://${this.dnsName}`);
     if (cidrs.length > 0) cluster._registry.output.addUrl(this, `http://${this.dnsName}`);
+  }
+
+  /**
+   * ARN of the listener for a port: 80 or 443 of the routes, or a published one.
+   *
+   * @throws ValidationError if it has no such port, or the task that publishes it comes later
+   */
+  public listenerArn(port: number): string {
+    return this.#listening(port).listener.arn;
+  }
+
+  /**
+   * ARN of the target group behind the listener for a port.
+   *
+   * @throws ValidationError as `listenerArn` does
+   */
+  public targetGroupArn(port: number): string {
+    return this.#listening(port).targets.arn;
+  }
+
+  #listening(port: number): Listening {
+    const found = this.#ports.get(port);
+    if (found !== undefined) return found;
+    const rule = `be one of the load balancer, ${[...this.#ports.keys()].join(" or ") || "which has none"}`;
+    throw invalid(this, "port", rule, port, "declare the task that publishes it first");
   }
 
   #passRoutes(cidrs: string[]): void {
@@ -212,7 +243,7 @@ export class NetworkLoadBalancer extends Construct {
       forEach: names,
       zoneId: hostedZoneId,
       name: Token.asString(names.value),
-      ...aliasOf(balancer, "domainNames"),
+      ...aliasOf(this, balancer, "domainNames"),
     });
   }
 }
@@ -246,9 +277,14 @@ function validateCluster(scope: Construct, { _routers: routers, network }: Mesos
 
 /** @throws ValidationError naming the property and the value */
 function validateNames(scope: Construct, { domainNames, hostedZoneId }: NetworkLoadBalancerProps): void {
-  const form = new RegExp(DOMAIN_NAME.source.replace("^", "^(?:\\*\\.)?"));
   for (const name of Token.isUnresolved(domainNames) ? [] : (domainNames ?? [])) {
-    validateForm(scope, "domainNames", name, form, 'names like "notes.example.com" or "*.example.com"');
+    validateForm(
+      scope,
+      "domainNames",
+      name,
+      DOMAIN_PATTERN,
+      'names like "notes.example.com" or "*.example.com"',
+    );
   }
   validateIdentifier(scope, "hostedZoneId", hostedZoneId);
   if (domainNames === undefined && hostedZoneId !== undefined) {

@@ -17,7 +17,7 @@ import { IAM_INSTANCE_PROFILE, IAM_ROLE, IAM_ROLE_POLICY, IAM_ROLE_POLICY_ATTACH
 import { INSTANCE } from "./instance";
 import { INTERNET_GATEWAY } from "./internet-gateway";
 import { KEY_PAIR } from "./key-pair";
-import { LISTENER, LOAD_BALANCER, TARGET, TARGET_GROUP } from "./load-balancer";
+import { LISTENER, LISTENER_RULE, LOAD_BALANCER, TARGET, TARGET_GROUP } from "./load-balancer";
 import { LOG_GROUP } from "./log-group";
 import { NAT_GATEWAY } from "./nat-gateway";
 import { NETWORK_INTERFACE } from "./network-interface";
@@ -48,6 +48,7 @@ export const AWS_RULES: Readonly<Record<string, Rules>> = {
   aws_launch_template: LAUNCH_TEMPLATE,
   aws_lb: LOAD_BALANCER,
   aws_lb_listener: LISTENER,
+  aws_lb_listener_rule: LISTENER_RULE,
   aws_lb_target_group: TARGET_GROUP,
   aws_lb_target_group_attachment: TARGET,
   aws_nat_gateway: NAT_GATEWAY,

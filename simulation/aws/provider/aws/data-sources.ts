@@ -6,6 +6,7 @@ import type { Computed, Fields } from "../value";
 import { text, texts } from "./checks";
 import { filters } from "./filters";
 import { zoneOf } from "./instance";
+import { balancerByArn, listenerByArn } from "./load-balancer";
 import { ACCOUNT, partitionOf } from "./naming";
 import {
   instances,
@@ -32,6 +33,8 @@ export const DATA_SOURCES: Readonly<Record<string, DataSource>> = {
   aws_ec2_instance_type: instanceType,
   aws_ec2_instance_type_offerings: typeOfferings,
   aws_instances: instances,
+  aws_lb: balancerByArn,
+  aws_lb_listener: listenerByArn,
   aws_network_interfaces: networkInterfaces,
   aws_partition: partition,
   aws_region: thisRegion,

@@ -1,13 +1,16 @@
 import { randomBytes } from "node:crypto";
 
+import { sha256 } from "../../../../lib/contracts/hash";
+import type { Cloud } from "../cloud";
 import { CloudError } from "../problem";
-import type { Rules, World } from "../rules";
+import type { Rules, Settings, World } from "../rules";
 import { blocksIn, type Computed, type Fields, type Value } from "../value";
 import { vpcOf } from "./addresses";
 import { text, texts } from "./checks";
 import { refuseDualStack } from "./ipv6";
 import { hasInternetGateway } from "./internet-gateway";
 import { arn, newName } from "./naming";
+import { regionOf } from "./searches";
 import { refuseForeignGroups } from "./security-group";
 
 /** Zones of Route 53 in which AWS keeps the names of application and network load balancers of eu-west-1. */
@@ -72,8 +75,8 @@ export const TARGET_GROUP: Rules = {
     return { ...balancingIdentity(`targetgroup/${name}/${someHex()}`, world), name };
   },
   remove: ({ id }, { cloud }) => {
-    const used = cloud.objects("aws_lb_listener").some((listener) => targetGroups(listener).includes(id));
-    if (!used) return;
+    const users = ["aws_lb_listener", "aws_lb_listener_rule"].flatMap((type) => cloud.objects(type));
+    if (!users.some((one) => targetGroups(one).includes(id))) return;
     throw new CloudError("ResourceInUse", `Target group '${id}' is currently in use by a listener or a rule`);
   },
 };
@@ -90,6 +93,46 @@ export const LISTENER: Rules = {
     return tlsOf(after);
   },
 };
+
+/** @see https://registry.terraform.io/providers/hashicorp/aws/latest/docs/resources/lb_listener_rule */
+export const LISTENER_RULE: Rules = {
+  create: (object, world) => {
+    const listener = (text(object.listener_arn) ?? "").replace(/^.*:listener\//, "listener-rule/");
+    return { ...balancingIdentity(`${listener}/${someHex()}`, world), priority: priorityOf(object, world) };
+  },
+  update: (before, after, world) => ({ priority: priorityOf({ ...after, id: before.id }, world) }),
+};
+
+/**
+ * A listener by its ARN. One that the cloud does not have serves HTTPS, because a stack may name a real one.
+ *
+ * @see https://registry.terraform.io/providers/hashicorp/aws/latest/docs/data-sources/lb_listener
+ */
+export function listenerByArn(config: Fields, _: Settings, cloud: Cloud): Computed {
+  const id = text(config.arn) ?? "aws_lb_listener";
+  const balancer = text(config.load_balancer_arn) ?? id.replace(/:listener\/(.*)\/\w+$/, ":loadbalancer/$1");
+  const found: Fields = cloud.get("aws_lb_listener", id) ?? config;
+  const port = found.port ?? 443;
+  const protocol = text(found.protocol) ?? (port === 80 ? "HTTP" : "HTTPS");
+  return { id, arn: id, protocol, port, load_balancer_arn: balancer };
+}
+
+/**
+ * A load balancer by its ARN. One that the cloud does not have gets AWS's defaults.
+ *
+ * @see https://registry.terraform.io/providers/hashicorp/aws/latest/docs/data-sources/lb
+ */
+export function balancerByArn(config: Fields, settings: Settings, cloud: Cloud): Computed {
+  const id = text(config.arn) ?? "aws_lb";
+  const [hash, found]: [string, Fields] = [sha256(id), cloud.get("aws_lb", id) ?? {}];
+  const {
+    dns_name = `existing-${hash.slice(0, 8)}.${regionOf(config, settings)}.elb.amazonaws.com`,
+    zone_id = APPLICATION_ZONE,
+    security_groups = [`sg-${hash.slice(0, 17)}`],
+    xff_header_processing_mode = "append",
+  } = found;
+  return { id, arn: id, dns_name, zone_id, security_groups, xff_header_processing_mode };
+}
 
 /** @see https://registry.terraform.io/providers/hashicorp/aws/latest/docs/resources/lb_target_group_attachment */
 export const TARGET: Rules = {
@@ -179,11 +222,28 @@ function refuseListener(object: Fields, { cloud }: World): void {
   }
 }
 
+/** The priority of a rule that AWS accepts. Without one, the provider puts it after all others. */
+function priorityOf(rule: Fields, { cloud }: World): number {
+  const values = blocksIn(rule.condition).flatMap(({ host_header, path_pattern, source_ip }) =>
+    [host_header, path_pattern, source_ip].flatMap(blocksIn).flatMap((one) => texts(one.values)),
+  );
+  if (values.length > 5)
+    throw new CloudError("ValidationError", "A rule can only have '5' condition values and regex values");
+  const taken = cloud
+    .objects("aws_lb_listener_rule")
+    .filter(({ id, listener_arn }) => id !== rule.id && listener_arn === rule.listener_arn)
+    .map(({ priority }) => Number(priority));
+  const priority = typeof rule.priority === "number" ? rule.priority : Math.max(0, ...taken) + 1;
+  if (taken.includes(priority))
+    throw new CloudError("PriorityInUse", `Priority '${priority}' is currently in use`);
+  return priority;
+}
+
 function tlsOf({ protocol, ssl_policy }: Fields): Computed {
   return { ssl_policy: protocol === "HTTPS" ? (text(ssl_policy) ?? "ELBSecurityPolicy-2016-08") : "" };
 }
 
-function targetGroups({ default_action }: Fields): Value[] {
+function targetGroups({ action, default_action = action }: Fields): Value[] {
   return blocksIn(default_action).flatMap(({ target_group_arn }) => target_group_arn ?? []);
 }
 
