@@ -208,7 +208,7 @@ const publish = (stack: TerraformStack, port: Partial<PublishedPort>) =>
     publishedPorts: [{ port: 5432, cidrs: ["192.0.2.0/24"], ...port }],
   });
 const networkBalancer = (stack: TerraformStack, props: Partial<NetworkLoadBalancerProps>) =>
-  void new NetworkLoadBalancer(stack, "Balancer", {
+  new NetworkLoadBalancer(stack, "Balancer", {
     cluster: testCluster(stack, { agentCount: 1, router: { cidrs: ["192.0.2.0/24"] } }),
     domainNames: ["shop.example.com"],
     hostedZoneId: "Z7",
@@ -1316,6 +1316,14 @@ export const NUMBERS: Places<number> = {
   },
   "LoadBalancerProps.port": { like: [81], put: (stack, port) => balancer(stack, { port }) },
   "LoadBalancerProps.priority": { like: [77], put: (stack, priority) => joining(stack, { priority }) },
+  "NetworkLoadBalancer.listenerArn.port": {
+    like: [443],
+    put: (stack, port) => networkBalancer(stack, {}).listenerArn(port),
+  },
+  "NetworkLoadBalancer.targetGroupArn.port": {
+    like: [443],
+    put: (stack, port) => networkBalancer(stack, {}).targetGroupArn(port),
+  },
   "MachineSize.cpus": {
     like: [7],
     put: (stack, cpus) => cluster(stack, { agentResources: { cpus, memoryMiB: 4096 } }),

@@ -47,7 +47,8 @@ const NAME_ON_AWS = Symbol("name on AWS");
 
 /** A machine that `MesosCluster` creates. Its name is only for programs to read: states and records know it by its instance id. */
 export function awsHost(name: string, host: string, instanceId: string): MesosHost {
-  return { name, host, instanceId, ...{ [NAME_ON_AWS]: name } };
+  const machine = { name, host, instanceId, [NAME_ON_AWS]: name };
+  return machine;
 }
 
 /** The name that the program has given a machine. */

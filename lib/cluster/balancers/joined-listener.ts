@@ -231,7 +231,7 @@ function chunks(list: string[], size: number): string[][] {
 
 /** @throws ValidationError for a property that does not go with `listener`, or that needs it */
 export function validateListener(scope: Construct, props: LoadBalancerProps): void {
-  const { listener, otherDomainNames, priority, securityGroupId } = props;
+  const { listener } = props;
   if (listener === undefined) {
     const stray = JOINED_ONLY.find((name) => props[name] !== undefined);
     if (stray !== undefined) throw invalid(scope, stray, "come with 'listener'", props[stray], "remove it");
@@ -245,6 +245,11 @@ export function validateListener(scope: Construct, props: LoadBalancerProps): vo
   if (typeof listener === "string" ? /^aws_a?lb$/.test(type) : !/^aws_a?lb_listener$/.test(type))
     throw new ValidationError(scope, `'listener' must be ${rule}, got a value of the type ${type}`);
   refuseRepeated(scope, "listener", listener, "arn");
+  validateRules(scope, props);
+}
+
+function validateRules(scope: Construct, props: LoadBalancerProps): void {
+  const { otherDomainNames, priority, securityGroupId } = props;
   for (const [name, fix] of Object.entries(OWN_ONLY)) {
     const value = props[name as keyof typeof OWN_ONLY];
     if (value !== undefined) throw invalid(scope, name, "be left out with 'listener'", value, fix);

@@ -15,7 +15,13 @@ import { aliasOf, BalancerParts, DOMAIN_PATTERN, healthCheck } from "./balancer-
 import type { MesosCluster } from "../aws/mesos-cluster";
 import { BALANCED_DNS_PORT, DNS_PORT, ROUTER_PORTS } from "../../contracts/ports";
 import type { ClusterPort } from "../../access/routes/published-ports";
-import { invalid, shown, validateForm, validateIdentifier } from "../../private/value-checks";
+import {
+  invalid,
+  shown,
+  validateForm,
+  validateIdentifier,
+  validateWholeNumber,
+} from "../../private/value-checks";
 import { withMetadata } from "../../private/with-metadata";
 import { preservePath } from "../../private/rename-guard";
 
@@ -143,6 +149,7 @@ export class NetworkLoadBalancer extends Construct {
   }
 
   #listening(port: number): Listening {
+    validateWholeNumber(this, "port", port, [1, 65535]);
     const found = this.#ports.get(port);
     if (found !== undefined) return found;
     const rule = `be one of the load balancer, ${[...this.#ports.keys()].join(" or ") || "which has none"}`;

@@ -1,5 +1,4 @@
 import type { MachineSize } from "../../machine/instance-type";
-import { leastReplicas } from "../properties/task-autoscaling";
 import { type AgentKind, type AgentPool, agentsOf, kindsOf } from "./agent-pool";
 import { type Demand, DIMENSIONS, EXECUTOR, thousandths } from "./demand";
 import { suitable } from "./groups";
@@ -22,7 +21,9 @@ export function extremesOf(agents: AgentPool, demands: readonly Demand[]): Extre
     scales ? `. A task with 'autoscaling' counts with its '${end}Replicas'` : "";
   if (!agents.groups?.some(({ maxCount }) => maxCount)) return [{ agents, demands, note: note("max") }];
   const groups = agents.groups.map((kind) => ({ ...kind, count: kind.maxCount ?? kind.count }));
-  const fewest = demands.map((one) => ({ ...one, replicas: leastReplicas(one), isLeast: true }));
+  const fewest = demands.map((one) =>
+    one.autoscaling ? { ...one, replicas: one.autoscaling.minReplicas ?? 1, isLeast: true } : one,
+  );
   const least = ". A scaling group counts with its 'minCount', because waiting replicas do not make it grow";
   return [
     { agents, demands: fewest, note: note("min") + least },

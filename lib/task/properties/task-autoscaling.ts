@@ -92,12 +92,6 @@ export function validateAutoscalingUse(scope: Construct, { autoscaling, replicas
 }
 
 /** The number of replicas that always run. With `autoscaling`, the `replicas` of a complete task is the maximum. */
-export function leastReplicas({
-  autoscaling,
-  replicas,
-}: {
-  readonly autoscaling?: Partial<TaskAutoscaling>;
-  readonly replicas?: number;
-}): number {
+export function leastReplicas({ autoscaling, replicas }: Scaled): number {
   return (autoscaling ? autoscaling.minReplicas : replicas) ?? 1;
 }

@@ -83,6 +83,7 @@ function rulesOf(type: string): Rules {
   return {
     ...rules,
     ...recorded,
+    limits: { ...recorded.limits, ...rules.limits },
     replacedBy: [...(recorded.replacedBy ?? []), "region"],
     create: (object, world) => ({ ...genericIdentity(type, world), ...rules.create?.(object, world) }),
   };

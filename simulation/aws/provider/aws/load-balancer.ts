@@ -96,6 +96,8 @@ export const LISTENER: Rules = {
 
 /** @see https://registry.terraform.io/providers/hashicorp/aws/latest/docs/resources/lb_listener_rule */
 export const LISTENER_RULE: Rules = {
+  // The recorded format is IPv4, but the provider takes both families.
+  limits: { "condition.source_ip.values": {} },
   create: (object, world) => {
     const listener = (text(object.listener_arn) ?? "").replace(/^.*:listener\//, "listener-rule/");
     return { ...balancingIdentity(`${listener}/${someHex()}`, world), priority: priorityOf(object, world) };
@@ -112,7 +114,7 @@ export function listenerByArn(config: Fields, _: Settings, cloud: Cloud): Comput
   const id = text(config.arn) ?? "aws_lb_listener";
   const balancer = text(config.load_balancer_arn) ?? id.replace(/:listener\/(.*)\/\w+$/, ":loadbalancer/$1");
   const found: Fields = cloud.get("aws_lb_listener", id) ?? config;
-  const port = found.port ?? 443;
+  const port = Number(found.port ?? 443);
   const protocol = text(found.protocol) ?? (port === 80 ? "HTTP" : "HTTPS");
   return { id, arn: id, protocol, port, load_balancer_arn: balancer };
 }
@@ -125,13 +127,15 @@ export function listenerByArn(config: Fields, _: Settings, cloud: Cloud): Comput
 export function balancerByArn(config: Fields, settings: Settings, cloud: Cloud): Computed {
   const id = text(config.arn) ?? "aws_lb";
   const [hash, found]: [string, Fields] = [sha256(id), cloud.get("aws_lb", id) ?? {}];
-  const {
-    dns_name = `existing-${hash.slice(0, 8)}.${regionOf(config, settings)}.elb.amazonaws.com`,
-    zone_id = APPLICATION_ZONE,
-    security_groups = [`sg-${hash.slice(0, 17)}`],
-    xff_header_processing_mode = "append",
-  } = found;
-  return { id, arn: id, dns_name, zone_id, security_groups, xff_header_processing_mode };
+  return {
+    id,
+    arn: id,
+    dns_name:
+      text(found.dns_name) ?? `existing-${hash.slice(0, 8)}.${regionOf(config, settings)}.elb.amazonaws.com`,
+    zone_id: text(found.zone_id) ?? APPLICATION_ZONE,
+    security_groups: texts(found.security_groups ?? [`sg-${hash.slice(0, 17)}`]),
+    xff_header_processing_mode: text(found.xff_header_processing_mode) ?? "append",
+  };
 }
 
 /** @see https://registry.terraform.io/providers/hashicorp/aws/latest/docs/resources/lb_target_group_attachment */
