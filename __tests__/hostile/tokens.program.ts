@@ -1,4 +1,6 @@
 /** Puts tokens into every text that enters the library. `hostile-inputs.program.ts` ensures that the cases cover all of them. */
+// cdktf runs outside the sandbox of a test, so it does not use the global console.
+import console from "node:console";
 import { constants, gunzipSync } from "node:zlib";
 
 import { type TerraformStack, TerraformVariable, Testing } from "cdktf";
