@@ -5,7 +5,7 @@ import { Construct } from "constructs";
 import { followProvider } from "../private/aws-provider";
 import { dropCircularWaits } from "../private/circular-waits";
 import { elementOf, referencesIn, soleReference } from "../private/references";
-import { childOf } from "../private/shared-children";
+import { childOf, readInPlan } from "../private/shared-children";
 import { atSynth } from "../private/synth-output";
 import type { StoredSecret } from "../task/properties/stored-secret";
 import type { CompleteTask } from "../task/properties/task-rules";
@@ -84,10 +84,8 @@ class Rotation extends Construct {
   constructor(scope: Construct, id: string, secretId: string, registry: TaskRegistry) {
     super(scope, id);
     followProvider(this, registry);
-    // With a direct reference, any change of the database would put off the lookup until the apply, and so restart the task.
-    const { asString } = new TerraformLocal(this, "Id", secretId);
     const { friendlyUniqueId } = new DataAwsSecretsmanagerSecretVersions(this, "Versions", {
-      secretId: asString,
+      secretId: readInPlan(this, "Id", secretId),
     });
     const all = `data.aws_secretsmanager_secret_versions.${friendlyUniqueId}.versions[*]`;
     const current = `\${join("", [for one in ${all} : one.version_id if contains(one.version_stages, "AWSCURRENT")])}`;

@@ -72,7 +72,7 @@ export interface MonitoringProps extends MonitoringOptions {
    */
   readonly dependsOn?: ITerraformDependable[];
   /**
-   * The tasks to watch. An entry may also be a `MesosTask`.
+   * The tasks to watch. In TypeScript, an entry may also be a `MesosTask`.
    *
    * @default - all tasks that this stack declares on the cluster, without metrics of their own
    */

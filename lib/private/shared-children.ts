@@ -18,6 +18,15 @@ export function localOf(scope: IConstruct, id: string, expression: unknown): Ter
   return local;
 }
 
+/**
+ * A value for a data source that is read in the plan, also if the resource with the value changes, as by a new tag.
+ *
+ * @see https://developer.hashicorp.com/terraform/language/v1.10.x/data-sources#data-resource-dependencies
+ */
+export function readInPlan(scope: IConstruct, id: string, value: string): string {
+  return localOf(scope, id, value).asString;
+}
+
 /** A variable for a text that only some commands set. */
 export const OPTIONAL_TEXT = { type: "string", default: "", nullable: false } as const;
 

@@ -6,7 +6,7 @@ import { GROWING_CLUSTER } from "../../contracts/terraform-names";
 import { preserveAttribute } from "../../private/preserved-value";
 import { TerraformData } from "../../private/terraform-data";
 import { plural } from "../../contracts/plural";
-import { stackVariable, OPTIONAL_TEXT } from "../../private/shared-children";
+import { readInPlan, stackVariable, OPTIONAL_TEXT } from "../../private/shared-children";
 import { INSTEAD } from "../../contracts/condition-marks";
 
 /** Properties for `MasterCount`. */
@@ -104,7 +104,7 @@ export class MasterCount extends Construct {
     const names = Array.from({ length: MOST_MASTERS }, (_, index) => `${clusterName}-master-${index + 1}`);
     return new DataAwsNetworkInterfaces(this, id, {
       filter: [
-        { name: "vpc-id", values: [vpcId] },
+        { name: "vpc-id", values: [readInPlan(this, "VpcId", vpcId)] },
         { name: `tag:${CLUSTER_TAG}`, values: [clusterName] },
         { name: "tag:Name", values: names },
         ...more,

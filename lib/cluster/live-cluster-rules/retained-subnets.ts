@@ -6,6 +6,7 @@ import type { INetwork } from "../../network/i-network";
 import { Network } from "../../network/network";
 import { TerraformData } from "../../private/terraform-data";
 import { addCheck } from "../../private/preserved-value";
+import { readInPlan } from "../../private/shared-children";
 import { withMetadata } from "../../private/with-metadata";
 
 /**
@@ -19,7 +20,7 @@ export function retainSubnets(scope: Construct, network: INetwork, machines: rea
   const check = new Construct(scope, "KeptSubnets");
   const former = new DataAwsSubnets(check, "Former", {
     filter: [
-      { name: "vpc-id", values: [network.vpcId] },
+      { name: "vpc-id", values: [readInPlan(check, "VpcId", network.vpcId)] },
       { name: "tag:Name", values: network._formerSubnets },
     ],
   });

@@ -9,6 +9,7 @@ import { type ITerraformDependable, type Postcondition, TerraformLocal } from "c
 import { Construct } from "constructs";
 import { CLUSTER_TAG, VOLUME_TAG } from "../../contracts/aws-tags";
 import { profileOption } from "../../private/aws-provider";
+import { readInPlan } from "../../private/shared-children";
 import { tags } from "../../private/tags";
 import { TerraformData } from "../../private/terraform-data";
 import { instanceIdOf } from "../../ssh/mesos-host";
@@ -181,7 +182,7 @@ export class Disk extends Construct {
 
   /** Expression for the size that the disk has before this plan. */
   private liveSize(): string {
-    const filter = [{ name: "volume-id", values: [this.readInPlan("Id", this.volume.id)] }];
+    const filter = [{ name: "volume-id", values: [readInPlan(this, "Id", this.volume.id)] }];
     return `data.aws_ebs_volume.${new DataAwsEbsVolume(this, "Live", { filter }).friendlyUniqueId}.size`;
   }
 
@@ -189,17 +190,8 @@ export class Disk extends Construct {
   private declaredZone(): string {
     const { subnetId, zone } = this.props.holder;
     if (subnetId === undefined) return `local.${new TerraformLocal(this, "Zone", zone).friendlyUniqueId}`;
-    const id = this.readInPlan("SubnetId", subnetId);
+    const id = readInPlan(this, "SubnetId", subnetId);
     return `data.aws_subnet.${new DataAwsSubnet(this, "Subnet", { id }).friendlyUniqueId}.availability_zone`;
-  }
-
-  /**
-   * A value for a data source that is read in the plan, also if the resource with the value changes.
-   *
-   * @see https://developer.hashicorp.com/terraform/language/v1.10.x/data-sources#data-resource-dependencies
-   */
-  private readInPlan(id: string, value: string): string {
-    return new TerraformLocal(this, id, value).asString;
   }
 
   private check(condition: string, message: string): Postcondition {
