@@ -153,6 +153,8 @@ describe("a stack with the tagging aspect, a disk and an imported VPC, with the 
   });
 
   it("changes its tags in place, and restarts no task", async () => {
+    declare();
+
     expect(otherChanges(await apply())).toEqual([RELEASE]);
     expect(await taggedTypes("billing")).toEqual(expect.arrayContaining(["instance", "volume", "subnet"]));
     expect(await taggedTypes("payments")).toEqual([]);
