@@ -2,8 +2,11 @@ import { cpSync, existsSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { readJson, type Versions, writeJson } from "./json-file";
 
-/** Source maps, sources in TypeScript, and the packages below a package, which are copied only if it needs them. */
-const UNUSED = /(?:^|\/)node_modules$|\.map$|(?<!\.d)\.ts$/;
+/**
+ * The packages below a package, which are copied only if it needs them. Then its commands and add-ons, which an install script may
+ * have built for this computer, its source maps, and its sources in TypeScript.
+ */
+const UNUSED = /(?:^|\/)node_modules$|^bin$|\/crypto\/build$|\.map$|(?<!\.d)\.ts$/;
 
 /**
  * Copies packages and their dependencies into a stage, because npm packs a bundled package only from there, and not through a link.
@@ -26,6 +29,7 @@ export function bundlePackages(repository: string, stage: string, names: readonl
       dependencies,
       optionalDependencies: undefined,
       scripts: undefined,
+      bin: undefined,
     });
     for (const [name] of needed) places.add(placeOf(name, repository, place));
   }

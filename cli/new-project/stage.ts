@@ -22,7 +22,13 @@ const NOT_PUBLISHED = ["workspaces", "scripts", "allowScripts", "overrides"];
  * Packages that only the commands need, and that bring install scripts. They work without those, so we bundle them, and users have
  * none to approve. The program of esbuild comes from our `optionalDependencies`.
  */
-const WITH_SCRIPTS = ["@grpc/grpc-js", "@grpc/proto-loader", "esbuild", "ssh2", "tsx"];
+const WITH_SCRIPTS = ["esbuild", "tsx"];
+
+/**
+ * The same for the simulators, which find these in `simulation/node_modules`. They are no `bundleDependencies`, because npm ignores
+ * `allowScripts` for those, and would compile their add-ons in every clone.
+ */
+export const FOR_SIMULATORS = ["@grpc/grpc-js", "@grpc/proto-loader", "ssh2"];
 
 /** The keys of package.json that differ between the library alone and the package for npm. */
 interface Manifest {
@@ -64,6 +70,7 @@ export function addCommands(repository: string, stage: string): void {
   redirectCoreImports(join(stage, "lib"));
   copyFolders(repository, stage, COMMAND_FOLDERS);
   bundlePackages(repository, stage, WITH_SCRIPTS);
+  bundlePackages(repository, join(stage, "simulation"), FOR_SIMULATORS);
   const own = readJson<Manifest>(join(repository, "package.json"));
   const { bin, dependencies, optionalDependencies, bundleDependencies } = own;
   const file = join(stage, "package.json");

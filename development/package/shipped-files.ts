@@ -1,4 +1,5 @@
-import { accessSync, constants, readdirSync, statSync } from "node:fs";
+import { accessSync, constants, readdirSync, realpathSync, statSync } from "node:fs";
+import { createRequire } from "node:module";
 import { join } from "node:path";
 import { COMMAND_FOLDERS, SCRIPT_FOLDERS } from "../../cli/new-project/stage";
 import { readManifest } from "./manifest";
@@ -11,8 +12,10 @@ export function checkInstalled(repository: string, project: string): void {
   for (const name of Object.keys(readManifest(repository).bin ?? {}))
     accessSync(join(project, "node_modules/.bin", name), constants.X_OK);
   accessSync(join(installed, "machines/bundles/launcher/launcher.js"));
-  accessSync(join(installed, "node_modules/yaml/dist/index.js"));
-  accessSync(join(installed, "node_modules/pako/dist/pako.cjs.js"));
+  accessSync(join(installed, "simulation/node_modules/ssh2/package.json"));
+  // Yarn installs bundled packages beside ours.
+  const { resolve } = createRequire(join(realpathSync(installed), "package.json"));
+  for (const name of ["yaml", "pako", "tsx"]) resolve(name);
 }
 
 /**

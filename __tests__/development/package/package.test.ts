@@ -9,12 +9,12 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { readManifest } from "../../../development/package/manifest";
 import { programs, synthesizes } from "../../../development/package/documented";
 import { checkWhole } from "../../../development/package/shipped-files";
 import { readJson, type Versions } from "../../../cli/new-project/json-file";
-import { addCommands, libraryManifest } from "../../../cli/new-project/stage";
+import { addCommands, FOR_SIMULATORS, libraryManifest } from "../../../cli/new-project/stage";
 
 const REPOSITORY = join(__dirname, "../../..");
 
@@ -39,9 +39,9 @@ describe("libraryManifest", () => {
       scripts: {},
       allowScripts: {},
       bin: { x: "tools/x.js" },
-      dependencies: { yaml: "1", ssh2: "2" },
+      dependencies: { yaml: "1", tsx: "2" },
       optionalDependencies: { "@esbuild/linux-x64": "3" },
-      bundleDependencies: ["ssh2", "yaml"],
+      bundleDependencies: ["tsx", "yaml"],
       jsii: {},
     });
 
@@ -106,13 +106,10 @@ describe("files of a package", () => {
     expect(Object.values(bin).filter((file) => !existsSync(join(installed, file)))).toEqual([]);
     expect(dependencies).toHaveProperty("commander");
 
-    const bundled = globSync("node_modules/{*,@*/*}/package.json", { cwd: installed });
-    expect(bundled).toEqual(
-      expect.arrayContaining(
-        ["ssh2", "protobufjs", "esbuild"].map((one) => `node_modules/${one}/package.json`),
-      ),
-    );
-    expect(bundled).not.toContain("node_modules/cpu-features/package.json");
+    const bundled = globSync("{.,simulation}/node_modules/{*,@*/*}/package.json", { cwd: installed });
+    const names = bundled.map((file) => basename(dirname(file)));
+    expect(names).toEqual(expect.arrayContaining(["ssh2", "protobufjs", "esbuild"]));
+    expect(names).not.toContain("cpu-features");
     expect(bundled.filter((file) => "scripts" in readJson<object>(join(installed, file)))).toEqual([]);
   });
 });
@@ -147,6 +144,7 @@ describe("the dependencies", () => {
     expect(Object.keys(devDependencies)).toEqual(
       expect.arrayContaining([
         ...own.bundleDependencies,
+        ...FOR_SIMULATORS,
         "cdktf",
         "constructs",
         "@cdktf/provider-aws",
