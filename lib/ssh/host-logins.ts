@@ -1,7 +1,7 @@
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { validateKind } from "../private/property-kinds";
-import { type MesosHost, machineName } from "./mesos-host";
+import { givenName, type MesosHost, machineName } from "./mesos-host";
 import { type ResolvedSshAccess, validateKeyFile, validatePort, validateUser } from "./ssh-access";
 import { shown, validateLiteral } from "../private/value-checks";
 
@@ -46,11 +46,8 @@ export function otherKeyFiles(ssh: ResolvedSshAccess): string[] {
   return [...new Set(files.flatMap((file) => (file === ssh.privateKeyFile ? [] : (file ?? []))))].sort();
 }
 
-function validateLogin(
-  scope: Construct,
-  list: string,
-  { name, port, user, privateKeyFile }: MesosHost,
-): void {
+function validateLogin(scope: Construct, list: string, machine: MesosHost): void {
+  const [{ port, user, privateKeyFile }, name] = [machine, givenName(machine)];
   const rule = "an IPv4 address or a name of at most 200 letters, digits, dots and hyphens, known at synth";
   validateKind(scope, `${list}.name`, name, { kind: "text" });
   validateLiteral(scope, `${list}.name`, name, /^[A-Za-z0-9](?:[A-Za-z0-9.-]{0,198}[A-Za-z0-9])?$/, rule);

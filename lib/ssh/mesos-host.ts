@@ -43,17 +43,17 @@ export interface MesosHost {
 }
 
 /** A symbol, so that it survives copies of the object, and is no property that a program can set. */
-const NAME_ON_AWS = Symbol("name on AWS");
+const DEFAULT_NAME = Symbol("default name");
 
-/** A machine that `MesosCluster` creates. Its name is only for programs to read: states and records know it by its instance id. */
-export function awsHost(name: string, host: string, instanceId: string): MesosHost {
-  const machine = { name, host, instanceId, [NAME_ON_AWS]: name };
-  return machine;
+/** Names a machine that the program has not named. Only programs read that name, so it changes no state and no record. */
+export function withDefaultName(name: string, machine: MesosHost): MesosHost {
+  const named = { ...machine, name, [DEFAULT_NAME]: name };
+  return named;
 }
 
 /** The name that the program has given a machine. */
-export function givenName(machine: MesosHost & { readonly [NAME_ON_AWS]?: string }): string | undefined {
-  return machine.name === machine[NAME_ON_AWS] ? undefined : machine.name;
+export function givenName(machine: MesosHost & { readonly [DEFAULT_NAME]?: string }): string | undefined {
+  return machine.name === machine[DEFAULT_NAME] ? undefined : machine.name;
 }
 
 /** Name of a machine, which stays when its address changes. */

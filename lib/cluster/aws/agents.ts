@@ -5,7 +5,7 @@ import { Machine } from "../../machine/machine";
 import { contentEndings, userDataBase64 } from "../../machine/user-data-base64";
 import type { AgentMember } from "../../task/placement/agent-pool";
 import { retainSubnets } from "../live-cluster-rules/retained-subnets";
-import { awsHost, type MesosHost } from "../../ssh/mesos-host";
+import { type MesosHost, withDefaultName } from "../../ssh/mesos-host";
 import { agentSubnets, ipv6Count, type NodeGroupProps } from "./node-group";
 
 /** Properties for `Agents`. */
@@ -65,7 +65,7 @@ export class Agents extends Construct {
     retainSubnets(this, props.network, this.machines);
     const instances = this.machines.map(({ instance }) => instance);
     this.hosts = this.machines.map(({ declared, instance: { id, publicIp, privateIp } }) =>
-      awsHost(declared.part, publicAddresses ? publicIp : privateIp, id),
+      withDefaultName(declared.part, { host: publicAddresses ? publicIp : privateIp, instanceId: id }),
     );
     const prefix = group === undefined ? "" : `${group}-`;
     this.members = instances.map(({ id, privateIp }, index) => ({

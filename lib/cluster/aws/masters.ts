@@ -13,7 +13,7 @@ import { agentSubnets, ipv6Count, type NodeGroupProps } from "./node-group";
 import { NodeInstanceProfile } from "./instance-profile";
 import { leaveMajority } from "../live-cluster-rules/master-majority";
 import { type MasterPlace } from "../common/master-addresses";
-import { awsHost, type MesosHost } from "../../ssh/mesos-host";
+import { type MesosHost, withDefaultName } from "../../ssh/mesos-host";
 import { preserveMachineRoles } from "../live-cluster-rules/preserved-roles";
 
 /** Properties for `Masters`. */
@@ -123,7 +123,10 @@ export class Masters extends Construct {
     this.guard(machine, index);
     this.reach.push(machine.instance);
     this.machines.push(machine);
-    return awsHost(part, address?.publicIp ?? place.address, machine.instance.id);
+    return withDefaultName(part, {
+      host: address?.publicIp ?? place.address,
+      instanceId: machine.instance.id,
+    });
   }
 
   /** Refuses the changes that a live master cannot follow. */

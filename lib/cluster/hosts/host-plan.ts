@@ -9,7 +9,7 @@ import { validateAgentResources } from "../common/agent-size";
 import { planRebootHours } from "../common/reboot-hours";
 import { nodesOf } from "../../machine/setup/machine-roles";
 import { validateLogins } from "../../ssh/host-logins";
-import { machineName } from "../../ssh/mesos-host";
+import { givenName, machineName, withDefaultName } from "../../ssh/mesos-host";
 import {
   type ResolvedSshAccess,
   resolveSshAccess,
@@ -139,7 +139,8 @@ function planned(given: ClusterHost, id: string, nodeAddress: string): PlannedHo
   const { instanceId = name, address = given.host, ...login } = given;
   // The ids of some providers have slashes, which `recordName` can replace only in a literal.
   const own = isKnown(instanceId) ? instanceId : Fn.replace(instanceId, "/", "_");
-  const machine = { ...login, instanceId: instanceId === name ? name : `${name}_${own}` };
+  const withId = { ...login, instanceId: instanceId === name ? name : `${name}_${own}` };
+  const machine = givenName(given) === undefined ? withDefaultName(name, withId) : withId;
   return { host: given.host, name, instanceId, address, id, nodeAddress, machine };
 }
 

@@ -13,6 +13,7 @@ import {
   uploadDirectory,
   UPLOADS,
 } from "../../ssh/connection";
+import { givenName } from "../../ssh/mesos-host";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
 import type { PlannedHost } from "./cluster-host";
 import { ROOT } from "./host-removal";
@@ -78,7 +79,7 @@ export class HostSetup extends Construct {
     const role = props.roles?.includes("master") ? "agent" : "master";
     if (props.roles) preserveRoles(scope, node, { name: host.name, role, has: props.roles.includes(role) });
     this.adopted = node;
-    const found = host.machine.name === undefined ? [node] : [node, this.followMoves(scope, node)];
+    const found = givenName(host.machine) === undefined ? [node] : [node, this.followMoves(scope, node)];
     this.firewall = this.createFirewall(found);
     this.done = [...found, this.firewall];
   }
