@@ -170,6 +170,16 @@ it("a password behind an HTTP listener is refused", () => {
   expect(synth).toThrow("or a 'listener' with HTTPS");
 });
 
+it("a password is refused also if only a second balancer lacks HTTPS, and the masters learn that for other stacks", () => {
+  const { stack, cluster, route, synth } = join();
+  const secret = new TerraformVariable(stack, "password", { sensitive: true }).stringValue;
+  route({ host: "shop.example.com", user: "admin", password: secret });
+  new LoadBalancer(stack, "Plain", { cluster, port: 80, cidrs: [OFFICE] });
+
+  expect(synth).toThrow(/clear text.*test\/Plain has neither/);
+  expect(Testing.synth(stack)).toContain("plainBalancer");
+});
+
 it("a route whose name the listener does not forward gets a warning", () => {
   const warnings = (host: string) => {
     const { stack, route } = join({ otherDomainNames: ["*.preview.example.com"] });

@@ -119,14 +119,14 @@ export class DeclaredRoutes {
   }
 
   private exposedPasswords(): string[] {
-    const { options, balancer } = this.routers ?? {};
+    const { options, balancer, plainBalancer } = this.routers ?? {};
     if (options === undefined) return [];
     return [...this.routes].flatMap(([title, { route, path }]) => {
       if ((route.password ?? route.htpasswd) === undefined || route.certificate?._kind === "none") return [];
       const hasCertificate = route.certificate?._kind === "own" || isOrdered(route, options);
-      if (balancer?.proxies === undefined ? hasCertificate : balancer.isPlain !== true) return [];
-      const fix = balancer?.isPlain
-        ? "the LoadBalancer a 'certificateArn' or a 'listener' with HTTPS"
+      if (balancer?.proxies === undefined ? hasCertificate : plainBalancer === undefined) return [];
+      const fix = plainBalancer
+        ? `the LoadBalancer a 'certificateArn' or a 'listener' with HTTPS (${plainBalancer} has neither)`
         : "it a public host name or a certificate of your own";
       return (
         `${path}: 'routes' must have a certificate if they have a password, got none for ${title}, so browsers would send it in ` +

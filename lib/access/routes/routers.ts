@@ -95,6 +95,8 @@ export class Routers extends Construct {
   public readonly balancedPorts = new Set<number>();
   /** The host names that they forward to the routers. `*` stands for any labels. */
   public readonly balancedHosts: string[] = [];
+  /** Path of one of them that has no HTTPS. Any such balancer exposes passwords, also beside one with HTTPS. */
+  public plainBalancer?: string;
   private front?: { readonly path: string; readonly balancer: RouterBalancer };
   private readonly balancerUrls = new Map<TerraformStack, string>();
   private readonly machines = new Map<string, MesosHost>();
@@ -174,6 +176,7 @@ export class Routers extends Construct {
       );
     }
     this.front ??= { path: scope.node.path, balancer };
+    if (balancer.isPlain) this.plainBalancer ??= scope.node.path;
   }
 
   /** Registers the URL of such a load balancer. The first one of each stack counts. */
@@ -321,7 +324,7 @@ export class Routers extends Construct {
         dnsVersion,
         scaledGroups: this.props.scaledGroups?.(),
         proxiedPorts: this.proxiedPorts(options),
-        plainBalancer: this.balancer?.isPlain || undefined,
+        plainBalancer: this.plainBalancer === undefined ? undefined : true,
       };
     const ipv6Cidrs = mayBeIpv6(options.cidrs);
     const cloudflare = [...CLOUDFLARE_NETWORKS, ...(ipv6Cidrs ? CLOUDFLARE_IPV6_NETWORKS : [])];
