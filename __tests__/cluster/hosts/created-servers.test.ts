@@ -6,7 +6,7 @@ import { type ClusterHost, HostCluster, type HostClusterProps, MesosTask } from 
 import { machinesIn } from "../../../lib/contracts/provisioner-format";
 import { ownOutputs } from "../../../client/cluster/outputs/cluster-outputs";
 import { withValues } from "../../../client/cluster/state-copy/declared-clusters";
-import { allLocalProvisionersOf, type Template } from "../../../client/stacks/template";
+import { allLocalProvisionersOf, allResourcesOf, type Template } from "../../../client/stacks/template";
 import { testStack } from "../../support/stacks";
 
 type Attribute = (name: string) => string;
@@ -89,4 +89,13 @@ it("a command can still fill in an id from a variable, which a fresh clone needs
   const [output] = withValues(ownOutputs(template.output ?? {}), template, () => "7");
 
   expect(output?.masters[0]?.instance_id).toBe("web_7");
+});
+
+it("no address of a resource has the number of a token, which any edit may change", () => {
+  const stack = testStack();
+  declare(stack, (of) => ({ own: { instanceId: of("id") } }));
+  const addresses = allResourcesOf(JSON.parse(Testing.synth(stack)) as Template).map(({ address }) => address);
+
+  expect(addresses).toContainEqual(expect.stringContaining("Volumes_Host1_Offer"));
+  expect(addresses.filter((address) => /TfToken/i.test(address))).toEqual([]);
 });

@@ -1,4 +1,4 @@
-import { dependable, type ITerraformDependable, Lazy, TerraformStack } from "cdktf";
+import { dependable, type ITerraformDependable, Lazy, TerraformStack, Token } from "cdktf";
 import { Construct, type IConstruct } from "constructs";
 import type { VolumeOutput } from "../../contracts/output-format";
 import { VOLUMES_OUTPUT } from "../../contracts/terraform-names";
@@ -203,7 +203,11 @@ export abstract class Volumes extends Construct {
   /** The construct of an agent with volumes. The first call for an agent creates it. */
   protected agent({ name, host: machine, check }: VolumeAgent): VolumeHost {
     const props = { ...this.common, machine, check, isOnAws: this.agents.isOnAws, removal: this.removal };
-    return childOf(this, `Host-${name}`, (id) => new VolumeHost(this, id, props));
+    // The text of a token changes with edits anywhere in the program.
+    const key = Token.isUnresolved(name)
+      ? this.agents.all.findIndex((one) => one.name === name) + 1
+      : `-${name}`;
+    return childOf(this, `Host${key}`, (id) => new VolumeHost(this, id, props));
   }
 
   /** Lists a volume in the output, and registers it for removal with its resources. */
