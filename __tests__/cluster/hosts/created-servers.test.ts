@@ -94,8 +94,25 @@ it("a command can still fill in an id from a variable, which a fresh clone needs
 it("no address of a resource has the number of a token, which any edit may change", () => {
   const stack = testStack();
   declare(stack, (of) => ({ own: { instanceId: of("id") } }));
-  const addresses = allResourcesOf(JSON.parse(Testing.synth(stack)) as Template).map(({ address }) => address);
+  const addresses = allResourcesOf(JSON.parse(Testing.synth(stack)) as Template).map(
+    ({ address }) => address,
+  );
 
   expect(addresses).toContainEqual(expect.stringContaining("Volumes_Host1_Offer"));
   expect(addresses.filter((address) => /TfToken/i.test(address))).toEqual([]);
+});
+
+it("a destroy promises no data on a server that Terraform may delete", () => {
+  const synthWith = (host: (stack: TerraformStack) => Partial<ClusterHost>) => {
+    const stack = testStack();
+    declare(stack, () => ({ own: { name: "web", ...host(stack) } }));
+    return Testing.synth(stack);
+  };
+  const created = synthWith(() => ({}));
+
+  expect(created).toContain("If Terraform deletes the server web, the data of the volume data is lost");
+  expect(created).not.toContain("is kept on");
+  expect(synthWith((stack) => ({ host: new TerraformVariable(stack, "ip", {}).stringValue }))).toContain(
+    "The data of the volume data is kept on web.",
+  );
 });

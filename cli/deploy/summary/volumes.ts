@@ -1,4 +1,5 @@
 import { CLUSTER_TAG, VOLUME_TAG } from "../../../lib/contracts/aws-tags";
+import { storedMachines } from "../../../lib/contracts/provisioner-access";
 import { tagOf, type Values } from "../../../client/terraform/plan";
 import { type Change, inputOf, isDeleted } from "./changes";
 import { isContacted } from "./hosts";
@@ -52,6 +53,7 @@ export function volumesOf(changes: readonly Change[], machines: readonly Machine
     // A machine that is created was lost.
     const isNew = machine?.action === "replace" || machine?.action === "create";
     let effect = disk ? diskEffect(disk, host, isNew) : folderEffect(removal as Change, host, machine, isNew);
+    if (!disk && !machine) effect = serverEffect(removal as Change, host, changes) ?? effect;
     // Only a plan of `move-volume` gives a volume another agent.
     if (to.declared !== undefined && to.declared !== from.declared)
       effect = { action: "move", detail: `from ${host} to ${to.name}` };
@@ -80,6 +82,29 @@ function diskEffect(disk: Change, host: string, isOnNewMachine: boolean): Effect
   if (disk.before?.final_snapshot === true)
     return { action: "keep", detail: `as a snapshot, for which you pay; the ${what} is ${fate}` };
   return { action: "delete", detail: `${what}; ${fate} without a snapshot` };
+}
+
+/**
+ * The effect on a folder if the plan deletes its server, which may be of any provider. Only the host's `instanceId` identifies that for
+ * certain: an address may also be that of a floating IP.
+ */
+function serverEffect(removal: Change, host: string, changes: readonly Change[]): Effect | undefined {
+  const [machine] = storedMachines(inputOf(removal.before).hosts ?? "");
+  if (machine === undefined) return undefined;
+  const deleted = changes.filter(isDeleted);
+  const server = deleted.find(
+    ({ before }) =>
+      machine.record === `${machine.name ?? machine.host}_${String(before?.id).replaceAll("/", "_")}`,
+  );
+  if (server) return { action: "delete", detail: `folder on ${host}; deleted with ${server.address}` };
+  const owners = deleted.filter(({ before = {} }) =>
+    Object.entries(before).some(
+      ([key, value]) => /(?:^|_)ip(?:v[46])?(?:_|$)/.test(key) && value === machine.host,
+    ),
+  );
+  if (owners.length === 0) return undefined;
+  const names = owners.map(({ address }) => address).join(" or ");
+  return { action: "may-lose", detail: `folder on ${host}; deleted with ${names}, if that is its server` };
 }
 
 /** @param machine its machine, if that is on AWS */

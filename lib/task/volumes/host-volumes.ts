@@ -4,8 +4,9 @@ import { ValidationError } from "../../errors";
 import { guestOn } from "../../private/environments";
 import { preserveValue } from "../../private/preserved-value";
 import { validateKind } from "../../private/property-kinds";
+import { referencesIn } from "../../private/references";
 import { TerraformData } from "../../private/terraform-data";
-import { instanceIdOf } from "../../ssh/mesos-host";
+import { instanceIdOf, type MesosHost } from "../../ssh/mesos-host";
 import { type HostVolumeProps, type IVolume, PlacedVolume } from "./volume";
 import type { VolumeAgent } from "./volume-agent";
 import { firstData, type OwnVolumeOptions, Volumes, type VolumesProps } from "./volumes";
@@ -66,7 +67,9 @@ export class HostVolumes extends Volumes {
     });
     preserveValue(record, "host", JSON.stringify(host), (live) => movedFrom(volume, live));
     agent.add(volume);
-    const kept = `The data of the volume ${name} is kept on ${host}. To delete it, run there: sudo rm -r ${folder}\n`;
+    const report = mayBeManaged(machine)
+      ? `If Terraform deletes the server ${host}, the data of the volume ${name} is lost with it. To delete only the data`
+      : `The data of the volume ${name} is kept on ${host}. To delete it`;
     const owner = record.getStringAttribute("id");
     this.register({
       volume,
@@ -75,7 +78,7 @@ export class HostVolumes extends Volumes {
       record,
       owner,
       fate,
-      kept: mayGo ? "" : kept,
+      kept: mayGo ? "" : `${report}, run there: sudo rm -r ${folder}\n`,
     });
     return volume;
   }
@@ -102,6 +105,11 @@ export class HostVolumes extends Volumes {
       `'host' of the volume "${name}" must be one of 'agents', got ${JSON.stringify(host)}; ${fix}`,
     );
   }
+}
+
+/** Whether a host may be a server that the program creates, and that a destroy deletes. */
+function mayBeManaged({ host, instanceId }: MesosHost): boolean {
+  return referencesIn([host, instanceId]).some(({ identifier }) => !/^(?:var|data)\./.test(identifier));
 }
 
 /** Error message for a live volume with another host. */
