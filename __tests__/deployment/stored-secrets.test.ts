@@ -6,7 +6,7 @@ import { type TerraformResource, type TerraformStack, Testing } from "cdktf";
 
 import { dependenciesOf, withNeeds } from "../../cli/deploy/part/dependencies";
 import type { Template } from "../../client/stacks/template";
-import { MesosJob, MesosTask, type MesosTaskProps, TaskSecret } from "../../lib";
+import { MesosJob, MesosTask, type MesosTaskProps, TaskRole, TaskSecret } from "../../lib";
 import { importedCluster, testStack } from "../support/stacks";
 import type { Block } from "../support/template";
 
@@ -104,4 +104,23 @@ describe("a secret that RDS rotates", () => {
 
     expect(Testing.synth(one) + Testing.synth(other)).not.toContain("secret_versions");
   });
+});
+
+it("the synth refuses tasks whose rights do not fit into the masters' role together", () => {
+  const stack = testStack();
+  const { cluster, image } = common(stack, fromParameter("/a"));
+  const add = (taskName: string, more: Partial<MesosTaskProps>) =>
+    new MesosTask(stack, taskName, { cluster, image, taskName, ...more });
+  for (const name of ["a", "b", "c", "d", "e"])
+    add(name, {
+      secrets: { A: fromParameter(`/${name.repeat(940)}`), B: fromParameter(`/${"x".repeat(900)}`) },
+    });
+  expect(() => Testing.synth(stack, true)).not.toThrow();
+
+  const role = TaskRole.fromRoleArn(stack, "Role", "arn:aws:iam::123456789012:role/application");
+  add("f", { role });
+
+  expect(() => Testing.synth(stack, true)).toThrow(
+    /at most 10240 characters.*at least 10\d{3} in 6 policies/,
+  );
 });

@@ -1,5 +1,6 @@
 /** Keeps the policy of a role within the size that IAM takes. */
 import { type TerraformResource, Token, Tokenization } from "cdktf";
+import { MOST_CHARACTERS } from "../../private/iam-policy";
 import { partsOf } from "../../private/placeholders";
 import { addCheck } from "../../private/preserved-value";
 import { isHcl } from "../../private/refuse-hcl";
@@ -7,13 +8,6 @@ import { terraformLiteral } from "../../private/terraform-literal";
 import { shortestArn } from "./grants";
 import { policyValue } from "./policy-document";
 import type { TaskRoleStatement } from "./policy-statement";
-
-/**
- * Characters of all inline policies of a role, without white space.
- *
- * @see https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_iam-quotas.html
- */
-const MOST_CHARACTERS = 10_240;
 
 /** The same rights in fewer statements: those that differ only in their resources become one, and then those that differ only in actions. */
 export function merged(statements: readonly TaskRoleStatement[]): TaskRoleStatement[] {

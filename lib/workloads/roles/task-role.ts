@@ -20,6 +20,7 @@ import { policyDocument, trustDocument } from "./policy-document";
 import { limitSize, merged } from "./policy-size";
 import type { TaskRoleStatement } from "./policy-statement";
 import type { TaskRoleProps } from "./task-role-props";
+import { allowing, limitMasterRights } from "../../private/iam-policy";
 import { preservePath } from "../../private/rename-guard";
 
 /**
@@ -307,10 +308,12 @@ function masterRoleOf(scope: Construct, cluster: IMesosCluster): string {
  * @see https://docs.aws.amazon.com/STS/latest/APIReference/API_AssumeRole.html
  */
 function allowMasters(scope: Construct, cluster: IMesosCluster, roleArn: string): ITerraformDependable {
+  const masters = masterRoleOf(scope, cluster);
   const policy = new AwsRolePolicy(scope, "RoleRights", {
-    role: Fn.basename(masterRoleOf(scope, cluster)),
+    role: Fn.basename(masters),
     policy: policyDocument([{ actions: ["sts:AssumeRole"], resources: [roleArn] }]),
   });
+  limitMasterRights(policy, masters, () => allowing({ Action: "sts:AssumeRole", Resource: roleArn }));
   followProvider(policy, cluster);
   return policy;
 }
