@@ -98,7 +98,7 @@ it("no address of a resource has the number of a token, which any edit may chang
     ({ address }) => address,
   );
 
-  expect(addresses).toContainEqual(expect.stringContaining("Volumes_Host1_Offer"));
+  expect(addresses).toContainEqual(expect.stringContaining("Volumes_Host-Agent1_Offer"));
   expect(addresses.filter((address) => /TfToken/i.test(address))).toEqual([]);
 });
 

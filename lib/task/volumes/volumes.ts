@@ -204,10 +204,9 @@ export abstract class Volumes extends Construct {
   protected agent({ name, host: machine, check }: VolumeAgent): VolumeHost {
     const props = { ...this.common, machine, check, isOnAws: this.agents.isOnAws, removal: this.removal };
     // The text of a token changes with edits anywhere in the program.
-    const key = Token.isUnresolved(name)
-      ? this.agents.all.findIndex((one) => one.name === name) + 1
-      : `-${name}`;
-    return childOf(this, `Host${key}`, (id) => new VolumeHost(this, id, props));
+    const number = this.agents.all.findIndex((one) => one.name === name) + 1;
+    const key = Token.isUnresolved(name) ? `Agent${number}` : name;
+    return childOf(this, `Host-${key}`, (id) => new VolumeHost(this, id, props));
   }
 
   /** Lists a volume in the output, and registers it for removal with its resources. */
