@@ -1,4 +1,4 @@
-// A project that `new` of the previous release has made for one server. Its user runs `upgrade`, and edits nothing.
+// A project that `new` of the previous release has made for one server. Its user deletes `defaultsVersion`, and runs `upgrade`.
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { extractCommit } from "../../../development/package/extract-commit";
@@ -68,8 +68,13 @@ describeCluster(
     destroy: DESTROY,
   },
   (drill) => {
-    const migrate = { title: `upgrade of ${PREVIOUS_RELEASE} migrates it without an edit`, play: upgrade };
-    drill.each(migrationDrills({ prefix: "new", install, beforehand, migrate, requireRows }));
+    const migrate = { title: `upgrade of ${PREVIOUS_RELEASE} migrates it, and edits no file`, play: upgrade };
+    const drills = migrationDrills({ prefix: "new", install, beforehand, migrate, requireRows });
+    const title = "the old backup restores before the migration";
+    // after the gate, which installs today's commands
+    drill.each(
+      drills.toSpliced(1, 0, { name: "new-early-restore", title, play: restoreEarly, after: ["new-gate"] }),
+    );
     drill("new-restore", "the old backup restores, and the job makes a new one", restore, {
       after: ["new-migrate"],
     });
@@ -126,7 +131,13 @@ async function deploy(notes: NewProject): Promise<void> {
   await requireRows(notes);
 }
 
+/** The manual's upgrade step comes first. */
 function install(notes: NewProject): Promise<unknown> {
+  const main = path.join(notes.project.project, "main.ts");
+  fs.writeFileSync(
+    main,
+    fs.readFileSync(main, "utf8").replace(/^ *defaultsVersion: .*\n| DefaultsVersion,/gm, ""),
+  );
   return notes.command(["upgrade", REPOSITORY, "--no-deploy"]);
 }
 
@@ -149,6 +160,16 @@ async function upgrade(notes: NewProject): Promise<void> {
   });
   expect(output).toContain("The upgrade is deployed.");
   expect(texts()).toEqual(before);
+}
+
+/** `exec` needs the migration. */
+async function restoreEarly(notes: NewProject): Promise<void> {
+  const { machine, id } = await notes.cluster.taskOf("notes-db");
+  expect(await inContainer(machine, id, "/bin/sh", "-c", "echo later >>/rows/table")).toMatchObject({
+    code: 0,
+  });
+  await notes.command(["restore", VOLUME, "--auto-approve"]);
+  await requireRows(notes);
 }
 
 async function restore(notes: NewProject): Promise<void> {
