@@ -1,4 +1,3 @@
-import { DbInstance } from "@cdktf/provider-aws/lib/db-instance";
 import { SecretsmanagerSecret } from "@cdktf/provider-aws/lib/secretsmanager-secret";
 import { SecretsmanagerSecretVersion } from "@cdktf/provider-aws/lib/secretsmanager-secret-version";
 import { SsmParameter } from "@cdktf/provider-aws/lib/ssm-parameter";
@@ -8,7 +7,6 @@ import { dependenciesOf, withNeeds } from "../../cli/deploy/part/dependencies";
 import type { Template } from "../../client/stacks/template";
 import { MesosJob, MesosTask, type MesosTaskProps, TaskRole, TaskSecret } from "../../lib";
 import { importedCluster, testStack } from "../support/stacks";
-import type { Block } from "../support/template";
 
 const [WEB, VALUE] = ["null_resource.Web_3C8945DB", "aws_secretsmanager_secret_version.Value"];
 const ARN = "arn:aws:secretsmanager:eu-west-1:123456789012:secret:payments/api-a1B2c3";
@@ -70,39 +68,6 @@ describe("a task whose secret a resource of its stack writes", () => {
     new SecretsmanagerSecretVersion(stack, "Value", { secretId: "payments/api", dependsOn });
 
     expect(needsOf(stack, WEB)).not.toContain(VALUE);
-  });
-});
-
-// __tests__/real-provider/aspects.cluster.ts rotates one.
-describe("a secret that RDS rotates", () => {
-  const LOOKUP = /^data\.aws_secretsmanager_secret_versions\./;
-  const ofDatabase = (stack: TerraformStack) =>
-    new DbInstance(stack, "Db", { instanceClass: "db.t4g.micro" }).masterUserSecret.get(0).secretArn;
-
-  it.each<[string, (stack: TerraformStack) => string]>([
-    ["the database's attribute", ofDatabase],
-    ["its name", () => "rds!db-0a1b"],
-  ])("adds its version to that of a service, if it is given by %s", (_, id) => {
-    const stack = testStack();
-    task(stack, fromSecretsManager(id(stack), { field: "password" }), { secretsVersion: "2" }).addEnvironment(
-      "B",
-      "1",
-    );
-    const template: Block = JSON.parse(Testing.synth(stack));
-    const all = dependenciesOf(template);
-    const triggers = JSON.stringify(template.resource.null_resource.Web_3C8945DB.triggers);
-    const needs = [...withNeeds(all, triggers.match(/local\.\w+/g) ?? [])];
-
-    expect(needs.filter((one) => LOOKUP.test(one))).toHaveLength(1);
-    expect(template.data.aws_secretsmanager_secret_version).toBeUndefined();
-  });
-
-  it("is not looked up for a job, which reads it in each run, and neither are other secrets", () => {
-    const [one, other] = [testStack(), testStack()];
-    new MesosJob(one, "Job", { ...common(one, fromSecretsManager(ofDatabase(one))), jobName: "job" });
-    task(other, fromSecretsManager(ARN));
-
-    expect(Testing.synth(one) + Testing.synth(other)).not.toContain("secret_versions");
   });
 });
 

@@ -1,11 +1,11 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 import { DbInstance } from "@cdktf/provider-aws/lib/db-instance";
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { Resource } from "@cdktf/provider-null/lib/resource";
-import { App, Aspects, type IAspect, MigrateIds, TerraformOutput, TerraformStack } from "cdktf";
+import { App, Aspects, type IAspect, MigrateIds, TerraformStack } from "cdktf";
 
 import { readStack } from "../../client/stacks/stack-files";
 import { createExpected } from "../../development/real-provider/app-account";
@@ -83,7 +83,6 @@ describe("a stack with the tagging aspect, a disk and an imported VPC, with the 
     });
     const dependsOn = [api, new ComposeApplication(stack, "Blog", { cluster, files })];
     new Resource(stack, "Own", { dependsOn });
-    new TerraformOutput(stack, "secret", { value: secretArn, dependsOn });
     app.synth();
     writeFileSync(
       join(folder, "cdk.tf.json"),
@@ -103,7 +102,6 @@ describe("a stack with the tagging aspect, a disk and an imported VPC, with the 
   }
 
   const apply = async (...args: string[]) => succeeded(await terraform("apply", "-auto-approve", ...args));
-  const state = () => readFileSync(join(folder, "terraform.tfstate"), "utf8");
 
   /** All changes of a plan but updates in AWS. */
   function otherChanges(plan: string): string[] {
@@ -160,24 +158,12 @@ describe("a stack with the tagging aspect, a disk and an imported VPC, with the 
     expect(await taggedTypes("payments")).toEqual([]);
   });
 
-  it("restarts only the service after a rotation, despite aspects for lifecycles and ids", async () => {
-    const password = "rotated-canary";
-    await moto.send("secretsmanager", {
-      headers: {
-        "content-type": "application/x-amz-json-1.1",
-        "x-amz-target": "secretsmanager.PutSecretValue",
-      },
-      body: JSON.stringify({
-        SecretId: JSON.parse(state()).outputs.secret.value,
-        SecretString: JSON.stringify({ password }),
-      }),
-    });
+  it("changes nothing for aspects for lifecycles and ids", async () => {
     const protect = resourceAspect((one) => (one.lifecycle = { preventDestroy: true }));
     declare({ aspects: [protect, new MigrateIds()] });
     const changes = otherChanges(await apply());
 
-    expect(changes).toEqual([expect.stringMatching(/^null_resource\.Api_\w{8} replaced$/), RELEASE]);
-    expect(state()).not.toContain(password);
+    expect(changes.filter((one) => one !== RELEASE)).toEqual([]);
   });
 
   it("changes the tags of its own VPC and a scaling group in place too, and reads all lookups in the plan", async () => {

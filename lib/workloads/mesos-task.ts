@@ -33,7 +33,6 @@ import { withOwnNames } from "../task/properties/environment-rules";
 import { TaskRegistry } from "../deployment/task-registry";
 import { HealthCheck } from "../task/properties/health-check";
 import { UpdateStrategy } from "../task/properties/update-strategy";
-import { withRotations } from "../deployment/stored-secrets";
 import { withSecretHashes } from "../deployment/terraform-secrets";
 import { firstUrl, type Site, sitesOf } from "../deployment/urls";
 
@@ -201,7 +200,7 @@ function completed(scope: Construct, props: MesosTaskProps): CompleteTask {
 function specOf(scope: Construct, task: CompleteTask): TaskSpec {
   const { followed, exposure } = TaskRegistry.of(task.cluster);
   const context = { ...exposure.routingFor(task.taskName), environments: othersBeside(scope) };
-  const spec = renderServiceSpec(followed.withVersions(scope, withRotations(scope, task)), context);
+  const spec = renderServiceSpec(followed.withVersions(scope, task), context);
   return withSecretHashes(scope, task, spec);
 }
 

@@ -40,7 +40,7 @@ export class HostProcess extends Process {
       processes: this.processes(clock),
       mesos: mesosClient(cluster, this),
       network: new MemoryNetwork(clock),
-      web: async () => ({ ok: false, text: "no network" }),
+      web: (request) => clock.sleep(0.05).then(() => machine.world.web(request)),
       paths: PATHS,
       periods: DEFAULT_PERIODS,
       address: machine.address,
@@ -129,7 +129,9 @@ export class HostProcess extends Process {
           .then(() =>
             program.endsWith("/accept-routes")
               ? this.acceptRoutes(args)
-              : resultOf(program, args, machine.now()),
+              : program.endsWith("/fetch-secrets")
+                ? { code: 0, stdout: this.disk.read(args[1] ?? "") ?? "", stderr: "" }
+                : resultOf(program, args, machine.now()),
           ),
       start: (program, args, _, to) => {
         if (program !== "mesos-execute") throw new Error(`the simulation cannot start ${program}`);

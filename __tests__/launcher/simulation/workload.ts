@@ -21,6 +21,8 @@ export interface ServiceSpec {
   readonly isCheckImplied?: true;
   readonly restart?: RestartLimit;
   readonly uploads?: string;
+  /** The name of its secret in Secrets Manager. */
+  readonly secret?: string;
   readonly isSpread?: boolean;
   readonly mayComplete?: boolean;
   readonly rollsBackOnChangedData?: true;
@@ -150,6 +152,8 @@ export function serviceUpload(spec: ServiceSpec): TaskSpec {
       : undefined,
     restart: spec.restart,
     uploads: spec.uploads,
+    secrets:
+      spec.secret === undefined ? undefined : { PASSWORD: { from: "secretsmanager", id: spec.secret } },
     container: {
       ...(spec.mayComplete && { mayComplete: true }),
       rollsBackOnChangedData: spec.rollsBackOnChangedData,

@@ -77,7 +77,7 @@ export interface ContainerOptions
   readonly secrets?: Record<string, TaskSecret>;
   /**
    * Version of the secrets, any text. Change it to restart the task with the current values of secrets that a plan cannot compare:
-   * those in AWS, unless RDS manages them, and those of ephemeral resources. Mesos shows it as a label.
+   * those in AWS, and those of ephemeral resources. Mesos shows it as a label.
    *
    * @default - none
    */

@@ -77,7 +77,7 @@ export class TaskSecret {
    * A secret in Secrets Manager.
    *
    * The master that starts the task reads the value just before the start, with its own IAM role and in its own region.
-   * Terraform knows only the name. If RDS manages the secret, a deploy after its rotation restarts the service.
+   * Terraform knows only the name. If RDS manages the secret, the service restarts after each rotation.
    *
    * @param secretId name or complete ARN of the secret; a Terraform value must be the ARN
    * @see https://docs.aws.amazon.com/secretsmanager/latest/userguide/intro.html

@@ -46,6 +46,8 @@ export interface Installed extends TaskId {
   readonly restartLimit?: number;
   /** Only present if a failure of its program is final until the service has served. */
   readonly restartsIfServed?: true;
+  /** Only present if it has secrets that a service of AWS rotates: their names or ARNs in Secrets Manager. */
+  readonly rotatedSecrets?: readonly string[];
 }
 
 export interface Wanted extends TaskId {
@@ -200,6 +202,11 @@ function guessedWanted({ paths }: Store, path: string, installed: readonly Insta
 function installedOf(host: Store, id: TaskId, definition: TaskInfo | undefined): Omit<Installed, "restarts"> {
   const mayComplete = definition?.container_spec?.mayComplete;
   const { application, aliases = [], restart: limit, served, updateStrategy } = definition?.spec ?? {};
+  // Only AWS may put a `!` into the name of a secret, as in `rds!db-…`.
+  const rotatedSecrets = (definition?.command?.environment?.variables ?? []).flatMap(
+    ({ secret }) =>
+      (secret?.type === "REFERENCE" && /^secretsmanager:(.*!.*)/.exec(secret.reference.name)?.[1]) || [],
+  );
   return {
     ...id,
     hash: labelOf(definition, "definition") ?? "-",
@@ -210,6 +217,7 @@ function installedOf(host: Store, id: TaskId, definition: TaskInfo | undefined):
     isRouted: served && true,
     ...(limit !== undefined && { restartLimit: typeof limit === "number" ? limit : Infinity }),
     ...(limit === "if-served" && { restartsIfServed: true }),
+    ...(rotatedSecrets.length > 0 && { rotatedSecrets }),
     ...(mayComplete && { mayComplete, completion: readCompletion(host, id.id) }),
   };
 }

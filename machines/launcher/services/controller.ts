@@ -16,6 +16,7 @@ import { isFixed, type PendingReplica, precedenceOf } from "./precedence";
 import type { Recorder } from "./recorder";
 import { type Plan, planService } from "./restart-and-update-rules";
 import { retire } from "./retirement";
+import { Rotations } from "./rotations";
 import { markServed } from "./served";
 import { Slot } from "./slot";
 import type { VolumeCapacity } from "./volume-capacity";
@@ -37,6 +38,7 @@ export class ServiceController implements Controller {
   private readonly slots = new Map<string, Slot>();
   private readonly starts = new Map<string, Start>();
   private readonly endings: Endings;
+  private readonly rotations: Rotations;
   /** The services whose files are being cleaned up, or were a moment ago. */
   private readonly retiring = new Set<string>();
 
@@ -49,6 +51,7 @@ export class ServiceController implements Controller {
     private readonly capacity: VolumeCapacity,
   ) {
     this.endings = new Endings(launcher, departures);
+    this.rotations = new Rotations(launcher);
   }
 
   public owns(name: string): boolean {
@@ -161,10 +164,8 @@ export class ServiceController implements Controller {
     const lacking = leads ? this.lacking(tasks) : [];
     const startSec = this.startTasks(plans, lacking);
     const restartSec = at.isSettled ? this.restartFollowers(tasks) : Infinity;
-    const endSec = this.endings.reconcile(
-      tasks,
-      plans.flatMap(({ endings }) => endings),
-    );
+    const rotated = at.isSettled ? this.rotations.endings(tasks) : [];
+    const endSec = this.endings.reconcile(tasks, [...plans.flatMap(({ endings }) => endings), ...rotated]);
     for (const { recorder } of this.slots.values()) recorder.save();
     const isChanging = plans.some((plan) => plan.isChanging);
     const isAwaited = [...this.starts.values()].some(({ submitted }) => submitted !== undefined);

@@ -5,9 +5,15 @@ import type { Access, Aws } from "./aws";
 interface SecretResponse {
   readonly Parameter?: { readonly Value?: string };
   readonly SecretString?: string;
+  readonly VersionId?: string;
+  readonly CreatedDate?: number;
   readonly __type?: string;
   readonly message?: string;
   readonly Message?: string;
+}
+
+interface Problem {
+  readonly problem: string;
 }
 
 const LIMIT_SEC = 10;
@@ -24,6 +30,28 @@ export async function withValue(aws: Aws, { region, role }: Access, variable: Va
   const failure = (why: string): Error =>
     new Error(`no value for ${variable.name} of ${id} (${service}, ${region}): ${why}`);
 
+  const response = await read(aws, service, id, role);
+  if ("problem" in response) throw failure(response.problem);
+
+  const whole = response.Parameter?.Value ?? response.SecretString;
+  if (whole === undefined) throw failure("it holds no text; name another");
+  const value = key ? fieldOf(whole, key) : whole;
+  if (value === undefined) throw failure(`it has no field ${JSON.stringify(key)}; name another`);
+  return { ...variable, secret: { type: "VALUE", value: { data: Buffer.from(value).toString("base64") } } };
+}
+
+/** The current version of a secret in Secrets Manager, and when it was created, in seconds since 1970. */
+export async function currentVersion(
+  aws: Aws,
+  id: string,
+): Promise<{ readonly id: string; readonly createdAt: number } | Problem> {
+  const response = await read(aws, "secretsmanager", id, (await aws.access())?.role ?? "");
+  return "problem" in response
+    ? response
+    : { id: response.VersionId ?? "", createdAt: response.CreatedDate ?? 0 };
+}
+
+async function read(aws: Aws, service: string, id: string, role: string): Promise<SecretResponse | Problem> {
   const [target, request] =
     service === "ssm"
       ? ["AmazonSSM.GetParameter", { Name: id, WithDecryption: true }]
@@ -31,13 +59,7 @@ export async function withValue(aws: Aws, { region, role }: Access, variable: Va
   const headers = { "content-type": "application/x-amz-json-1.1", "x-amz-target": target };
   const { ok, text } = await aws.call(service, headers, JSON.stringify(request), LIMIT_SEC);
   const response = parseJson<SecretResponse>(text) ?? {};
-  if (!ok) throw failure(refusalIn(response, role) ?? text.slice(0, 200));
-
-  const whole = response.Parameter?.Value ?? response.SecretString;
-  if (whole === undefined) throw failure("it holds no text; name another");
-  const value = key ? fieldOf(whole, key) : whole;
-  if (value === undefined) throw failure(`it has no field ${JSON.stringify(key)}; name another`);
-  return { ...variable, secret: { type: "VALUE", value: { data: Buffer.from(value).toString("base64") } } };
+  return ok ? response : { problem: refusalIn(response, role) ?? text.slice(0, 200) };
 }
 
 function refusalIn({ __type: type, message, Message }: SecretResponse, role: string): string | undefined {

@@ -1,3 +1,4 @@
+import type { Web } from "../../../../machines/runtime/system/ports";
 import { Random } from "./random";
 
 /** The true time at the start of each simulation, in seconds since 1970. */
@@ -24,6 +25,8 @@ export class World {
   public hasStreams = false;
   /** Whether messages are often late, and status updates and answers get lost. */
   public isCongested = false;
+  /** Answers the requests of masters to the internet and to AWS. */
+  public web: Web = async () => ({ ok: false, text: "no network" });
   /** A binary heap. */
   private readonly timers: Timer[] = [];
   private count = 0;
