@@ -56,14 +56,11 @@ export class LoadBalancer extends Construct {
   public readonly listenerArn: string;
   /** ARN of the target group with the agents. */
   public readonly targetGroupArn: string;
+  readonly #props: LoadBalancerProps;
 
-  constructor(
-    scope: Construct,
-    id: string,
-    private readonly props: LoadBalancerProps,
-  ) {
+  constructor(scope: Construct, id: string, props: LoadBalancerProps) {
     super(scope, id);
-    this.props = props = checkedProps(this, "LoadBalancerProps", props);
+    this.#props = props = checkedProps(this, "LoadBalancerProps", props);
     validateLoadBalancer(this, props);
     requireAwsProvider(this);
     followProvider(this, props.cluster, props.provider);
@@ -71,13 +68,13 @@ export class LoadBalancer extends Construct {
     preservePath(this, [`balancer ${cluster.clusterName} ${port}`]);
     const joined = props.listener === undefined ? undefined : new JoinedListener(this, "Joined", props);
     const isHttps = joined?.isHttps ?? props.certificateArn !== undefined;
-    this.register(isHttps, joined);
+    this.#register(isHttps, joined);
     const parts = joined?.parts ?? new BalancerParts(this, cluster, APPLICATION_BALANCER);
-    const balancer = joined?.balancer ?? this.createBalancer(parts);
-    this.targetGroupArn = this.createTargets(joined ?? this, parts);
+    const balancer = joined?.balancer ?? this.#createBalancer(parts);
+    this.targetGroupArn = this.#createTargets(joined ?? this, parts);
     joined?.forward(this.targetGroupArn, leadsToRouters(props));
-    this.listenerArn = joined?.listenerArn ?? this.listen(balancer, parts);
-    this.nameIt(balancer);
+    this.listenerArn = joined?.listenerArn ?? this.#listen(balancer, parts);
+    this.#nameIt(balancer);
     this.dnsName = balancer.dnsName;
     this.zoneId = balancer.zoneId;
     this.arn = balancer.arn;
@@ -87,8 +84,8 @@ export class LoadBalancer extends Construct {
   }
 
   /** Tells the cluster to which port of its agents it forwards. */
-  private register(isHttps: boolean, joined?: JoinedListener): void {
-    const { props } = this;
+  #register(isHttps: boolean, joined?: JoinedListener): void {
+    const props = this.#props;
     const { cluster, port, cidrs } = props;
     const { exposure, servedPorts } = cluster._registry;
     servedPorts.add(port);
@@ -103,8 +100,8 @@ export class LoadBalancer extends Construct {
     }
   }
 
-  private createBalancer(parts: BalancerParts): Balancer {
-    const { props } = this;
+  #createBalancer(parts: BalancerParts): Balancer {
+    const props = this.#props;
     const { accessLogBucket, internetFacing = true } = props;
     const tls = props.certificateArn !== undefined;
     const { ipv4, ipv6 } = byFamily(props.cidrs);
@@ -126,14 +123,14 @@ export class LoadBalancer extends Construct {
     });
   }
 
-  private createTargets(scope: Construct, parts: BalancerParts): string {
-    const { cluster, port, healthCheckPath } = this.props;
+  #createTargets(scope: Construct, parts: BalancerParts): string {
+    const { cluster, port, healthCheckPath } = this.#props;
     const { arn } = new AwsTargetGroup(scope, "Targets", {
       vpcId: cluster.network.vpcId,
       port,
       protocol: "HTTP",
       targetType: "instance",
-      healthCheck: healthCheck(healthCheckPath ?? (leadsToRouters(this.props) ? ROUTER_HEALTH_PATH : "/")),
+      healthCheck: healthCheck(healthCheckPath ?? (leadsToRouters(this.#props) ? ROUTER_HEALTH_PATH : "/")),
       tags: parts.tags(),
       // A changed port replaces the group, and the old one is in use until the listener has moved.
       lifecycle: { createBeforeDestroy: true },
@@ -152,8 +149,8 @@ export class LoadBalancer extends Construct {
   }
 
   /** @returns the ARN of the listener that forwards */
-  private listen(balancer: Balancer, parts: BalancerParts): string {
-    const { certificateArn } = this.props;
+  #listen(balancer: Balancer, parts: BalancerParts): string {
+    const { certificateArn } = this.#props;
     const forward = [{ type: "forward", targetGroupArn: this.targetGroupArn }];
     const redirect = [
       { type: "redirect", redirect: { protocol: "HTTPS", port: "443", statusCode: "HTTP_301" } },
@@ -177,15 +174,15 @@ export class LoadBalancer extends Construct {
     }).arn;
   }
 
-  private nameIt(balancer: Balancer): void {
-    const { domainName, hostedZoneId } = this.props;
+  #nameIt(balancer: Balancer): void {
+    const { domainName, hostedZoneId } = this.#props;
     if (domainName === undefined || hostedZoneId === undefined) return;
     new AwsRoute53Record(this, "Record", {
       zoneId: hostedZoneId,
       name: domainName,
       ...aliasOf(this, balancer),
     });
-    if (byFamily(this.props.cidrs).ipv6.length === 0) return;
+    if (byFamily(this.#props.cidrs).ipv6.length === 0) return;
     const record = { zoneId: hostedZoneId, name: domainName, ...aliasOf(this, balancer), type: "AAAA" };
     new AwsRoute53Record(this, "Ipv6Record", record);
   }
