@@ -123,7 +123,7 @@ export function portsToOpen(
     ...(isAlone ? [] : WEAVE_RULES).map(
       (rule) => `${portOf(rule)} from all hosts of the cluster: ${rule.why}`,
     ),
-    "all traffic from and to the interface weave: nodes and tasks talk to each other there",
+    "all traffic from and to the interface weave: machines and tasks talk to each other there",
   ];
   const ofAgents = [
     "forwarding from the interface weave, with its answers: tasks reach each other and other networks",

@@ -25,7 +25,7 @@ export function preserveRoles(cluster: Construct, node: NullResource, { name, ro
   const [state, undo] = has ? [`no ${role}`, "Remove it from"] : ["master and agent", "Put it back into"];
   const errorMessage =
     `${cluster.node.path}: ${name} is ${state}, and a live host keeps its roles. ${undo} '${role}s'. Or give it another 'instanceId', ` +
-    "which removes its node, ends its tasks, and sets it up again.";
+    "which takes it out of the cluster, ends its tasks, and sets it up again.";
   node.lifecycle = {
     ignoreChanges: [`triggers["${role}"]`],
     postcondition: [{ condition: `\${can(self.triggers.${role}) == ${has}}`, errorMessage }],
