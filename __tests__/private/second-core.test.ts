@@ -29,3 +29,15 @@ it("refuses a resource of another copy that is added later", () => {
 
   expect(() => cdktf.Testing.synth(stack)).toThrow(/^test\/Name: this construct comes from another copy/);
 });
+
+it("refuses that resource before CDK Terrain would crash on it, also in a stack without our constructs", () => {
+  const app = cdktf.Testing.app();
+  const own = new cdktf.TerraformStack(app, "own");
+  cluster(new cdktf.TerraformStack(app, "test"));
+  new other.TerraformResource(own, "Name", { terraformResourceType: "random_pet" });
+  own.prepareStack = () => {
+    throw new TypeError("e._resetResolveDiscoveredProviderFeatureUsage is not a function");
+  };
+
+  expect(() => app.synth()).toThrow(/^own\/Name: this construct comes from another copy/);
+});

@@ -30,6 +30,13 @@ export function refuseSecondCore(scope: IConstruct): void {
   check();
   checked.add(root);
   atSynth(scope, check);
+  if (!(root instanceof App)) return;
+  // CDK Terrain prepares its stacks before it runs Aspects, and crashes there on a resource of cdktf.
+  const synth = root.synth.bind(root);
+  root.synth = () => {
+    check();
+    synth();
+  };
 }
 
 function isOfOtherCopy(one: unknown): boolean {
