@@ -19,7 +19,7 @@ import type { RehearsedProject } from "./rehearsed-project";
 import { type Launched, queryLaunchers, serviceStatus } from "./service-status";
 import { routerAdvice } from "./router/advice";
 import { PublishedPorts } from "./router/published-ports";
-import { openFront } from "./front";
+import { describeFront, openFront } from "./front";
 
 /** Options for the phases of a rehearsal. */
 export interface PlayOptions extends DisplayOptions {
@@ -174,9 +174,7 @@ export class Play {
     print("");
     const front = await openFront(this.project.account);
     howToReach(this.project, stacks, { directory, url: front.url }).forEach(print);
-    print(`Your application: ${front.url}`);
-    if (this.project.account.routers().length > 0)
-      print(`Any route, over HTTP: curl --header 'Host: NAME' ${front.url}`);
+    describeFront(this.project.account, front.url).forEach(print);
     const ports = new PublishedPorts(this.project.account);
     const follow = async () => (await ports.follow()).forEach((line) => print(line));
     await follow();
