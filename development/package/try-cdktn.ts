@@ -24,7 +24,10 @@ export function tryCdktn(project: string): void {
   const native = join(project, "../terrain");
   mkdirSync(native);
   const run = (commands: string): void => runCommands(native, `export ${QUIET.join(" ")}\n${commands}`);
-  run(`npx --yes cdktn-cli@0.24.0 init --template=typescript --local ${ANSWERS}`);
+  // `init` takes our variable for an unknown option.
+  run(
+    `env -u CDKTF_MESOS_IMAGE_LOOKUP npx --yes cdktn-cli@0.24.0 init --template=typescript --local ${ANSWERS}`,
+  );
   run(commandsBelow("CDK Terrain", page).replace(/git\+\S+/, "../cdktf-mesos/dist/cdktf-mesos-[0-9]*.tgz"));
   compareExamples(project, native);
 
