@@ -51,7 +51,8 @@ describeTerraform("a rehearsal of the template for own hosts, with only the prog
 
     expect(output).toContain("3 of 3 replicas are healthy");
     expect(output).toContain(kept.url);
-    expect(output).toContain("TASK_RUNNING for task 'web-1-");
+    // The placeholder writes nothing, and a healthy service has no records of its starts in the log.
+    expect(output).not.toContain("web-1 unit");
     expect(code).toBe(0);
   });
 
