@@ -4,14 +4,13 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { programs } from "./documented";
 import { checkTypes, readmeProgram, readPage, synthesize } from "./project";
-import { rehearseWithCdktf } from "./rehearse";
 import { checkInstalled } from "./shipped-files";
 import { networkProgram, tryProvider } from "./simulated-cloud";
 import { REPOSITORY } from "../repository";
 
 /**
- * Compares the installed package with this repository, runs every program of the README, and deploys a network with the tools. Then
- * it deploys the README's program with cdktf.
+ * Compares the installed package with this repository, runs every program of the README, and deploys a network with the tools. Other
+ * trials deploy the README's program, which would take too long for the gate.
  */
 export function tryPacked(project: string): void {
   checkInstalled(REPOSITORY, project);
@@ -29,8 +28,6 @@ export function tryPacked(project: string): void {
   rmSync(join(project, "cdktf.out"), { recursive: true });
   const count = tryProvider(project);
   process.stdout.write(`provider: ${count} resources deployed, unchanged, destroyed\n`);
-  writeFileSync(join(project, "main.ts"), readmeProgram());
-  rehearseWithCdktf(project);
 }
 
 /** The cdktf.json of a project from `new` loads one file of the library by its path. No other file can be imported. */
