@@ -1,11 +1,11 @@
 /** Leaves out the changes of a user's aspects that would break our elements. An aspect for a whole stack cannot know which these are. */
 import { isDeepStrictEqual } from "node:util";
-import { Fn, TerraformDataSource, TerraformResource, TerraformStack, Token } from "cdktf";
+import { Fn, TerraformDataSource, TerraformStack, Token } from "cdktf";
 import type { IConstruct } from "constructs";
 import { CLUSTER_TAG } from "../contracts/aws-tags";
+import { argumentsOf, type DeclaredBlock, isBlock } from "./declared-blocks";
 import { atSynth } from "./synth-output";
 
-type Element = TerraformResource | TerraformDataSource;
 type Block = Readonly<Record<string, unknown>>;
 
 /** The arguments that aspects usually change, as Terraform names them. */
@@ -18,28 +18,28 @@ interface Arguments {
 const PROVISIONING = /^(?:null_resource|terraform_data)$/;
 
 const scopesByStack = new WeakMap<TerraformStack, Set<IConstruct>>();
-const guarded = new WeakSet<Element>();
+const guarded = new WeakSet<DeclaredBlock>();
 
 /** Guards the elements in a construct. Aspects visit the stack first, so its elements are then still as the program has declared them. */
 export function guardFromAspects(scope: IConstruct): void {
   const stack = TerraformStack.of(scope);
   const scopes = scopesByStack.get(stack) ?? new Set();
   if (scopes.size === 0)
-    atSynth(stack, () => scopes.forEach(({ node }) => node.findAll().filter(isElement).forEach(guard)));
+    atSynth(stack, () => scopes.forEach(({ node }) => node.findAll().filter(isBlock).forEach(guard)));
   scopesByStack.set(stack, scopes.add(scope));
 }
 
 /** It corrects the output, because an override can add to a list, but not take anything out of it. */
-function guard(element: Element): void {
+function guard(element: DeclaredBlock): void {
   if (guarded.has(element)) return;
   guarded.add(element);
   const render = element.toTerraform.bind(element);
-  const { tags, lifecycle } = argumentsIn(render(), element);
+  const { tags, lifecycle }: Arguments = argumentsOf(element);
   const isLookup = TerraformDataSource.isTerraformDataSource(element);
   const isFixed = isLookup || PROVISIONING.test(element.terraformResourceType);
   element.toTerraform = () => {
     const output = render();
-    const found = argumentsIn(output, element);
+    const found: Arguments = argumentsOf(element, output);
     // The tags of a data source are filters.
     if (found.tags !== undefined || tags !== undefined)
       found.tags = isLookup ? tags : withTags(found.tags, tags);
@@ -69,13 +69,4 @@ function withLifecycle(found: Block | undefined, declared: Block | undefined): B
 
 function conditionsOf({ precondition, postcondition }: Block = {}): Block | undefined {
   return (precondition ?? postcondition) === undefined ? undefined : { precondition, postcondition };
-}
-
-/** A resource that has moved has none. */
-function argumentsIn(output: ReturnType<Element["toTerraform"]>, element: Element): Arguments {
-  return (output.resource ?? output.data)?.[element.terraformResourceType]?.[element.friendlyUniqueId] ?? {};
-}
-
-function isElement(one: IConstruct): one is Element {
-  return TerraformResource.isTerraformResource(one) || TerraformDataSource.isTerraformDataSource(one);
 }

@@ -1,16 +1,10 @@
 /** Decides which AWS provider the resources and data sources below a construct get. */
 import type { AwsProvider } from "@cdktf/provider-aws/lib/provider";
-import {
-  Aspects,
-  type IAspect,
-  TerraformDataSource,
-  TerraformProvider,
-  TerraformResource,
-  TerraformStack,
-} from "cdktf";
+import { Aspects, type IAspect, TerraformProvider, TerraformStack } from "cdktf";
 import type { IConstruct } from "constructs";
 import { ValidationError } from "../errors";
 import { shellWord } from "../contracts/shell-word";
+import { type DeclaredBlock, isBlock } from "./declared-blocks";
 import { inlineRuleProblems } from "./inline-rules";
 import { known } from "./value-checks";
 
@@ -22,8 +16,6 @@ interface Choice {
   /** That of the cluster or network to which it belongs, which may be in another stack. */
   readonly owner?: Choice;
 }
-
-type AwsElement = TerraformResource | TerraformDataSource;
 
 const choices = new WeakMap<IConstruct, Choice>();
 /** The construct that reports a missing `provider`, by the one that should have it. */
@@ -149,15 +141,13 @@ function chainOf(choice: Choice | undefined): Choice[] {
   return choice === undefined ? [] : [choice, ...chainOf(choice.owner)];
 }
 
-function hasProvider(element: AwsElement): boolean {
+function hasProvider(element: DeclaredBlock): boolean {
   const { rawOverrides } = element as unknown as { readonly rawOverrides: { readonly provider?: string } };
   return (element.provider ?? rawOverrides.provider) !== undefined;
 }
 
-function isInAws(one: IConstruct): one is AwsElement {
-  const isElement =
-    TerraformResource.isTerraformResource(one) || TerraformDataSource.isTerraformDataSource(one);
-  return isElement && one.terraformResourceType.startsWith("aws_");
+function isInAws(one: IConstruct): one is DeclaredBlock {
+  return isBlock(one) && one.terraformResourceType.startsWith("aws_");
 }
 
 function isAwsProvider(one: unknown): one is AwsProvider {

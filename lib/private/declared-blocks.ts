@@ -20,12 +20,14 @@ export function blockOf(text: string): DeclaredBlock | undefined {
   return isBlock(element) ? element : undefined;
 }
 
-/** The arguments of a block so far, by their names in Terraform, with its overrides. Tokens stay as they are. */
-export function argumentsOf(block: DeclaredBlock): Arguments {
-  const { resource, data } = block.toTerraform() as Record<
-    string,
-    Record<string, Record<string, Arguments>> | undefined
-  >;
+/**
+ * The arguments of a block so far, by their names in Terraform, with its overrides. Tokens stay as they are. A resource that has moved has
+ * none.
+ *
+ * @param output the block's `toTerraform()`, of which the result is a part
+ */
+export function argumentsOf(block: DeclaredBlock, output: unknown = block.toTerraform()): Arguments {
+  const { resource, data } = output as Record<string, Record<string, Record<string, Arguments>> | undefined>;
   return (resource ?? data)?.[block.terraformResourceType]?.[block.friendlyUniqueId] ?? {};
 }
 
