@@ -97,10 +97,11 @@ export class DeclaredTasks {
 
   private warnings(): (string | undefined)[] {
     const tasks = this.specs.reduce((sum, { replicas }) => sum + replicas, this.jobs.length);
-    const growth = growthWarning(this.agents, this.demands());
+    const demands = this.demands();
+    const growth = growthWarning(this.agents, demands);
     return [
       masterLoadWarning(tasks, this.masterType),
-      unplacedWarning(this.agents, this.demands()),
+      unplacedWarning(this.agents, demands),
       growth && !this.mayHaveScalingPolicy ? growth : undefined,
     ];
   }
