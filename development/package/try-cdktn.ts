@@ -6,10 +6,8 @@ import { commandsBelow } from "./documented";
 import { readmeProgram, readPage, runCommands, synthesize } from "./project";
 import { rehearse } from "./rehearse";
 import { QUIET } from "./simulated-cloud";
+import { EXAMPLES } from "./try-examples";
 import { ANSWERS, TEST } from "./try-template";
-import { REPOSITORY } from "../repository";
-
-const EXAMPLES = join(REPOSITORY, "examples");
 
 /** A program with the imports of CDK Terrain. */
 const forTerrain = (program: string): string => program.replace(/(?<=from "@?)cdktf(?=["/])/g, "cdktn");
@@ -48,7 +46,7 @@ export function tryCdktn(project: string): void {
  *
  * @throws AssertionError if any of their files differ
  */
-export function compareExamples(project: string, native: string): void {
+function compareExamples(project: string, native: string): void {
   for (const example of globSync("*/main.ts", { cwd: EXAMPLES }).map(dirname)) {
     const expected = synthesized(example, project, (program) => program);
     deepStrictEqual(synthesized(example, native, forTerrain), expected);
@@ -63,13 +61,7 @@ function synthesized(example: string, project: string, adapt: (program: string) 
   const folder = join(project, "examples", example);
   cpSync(join(EXAMPLES, example), folder, { recursive: true, filter: (file) => !file.endsWith(".test.ts") });
   for (const file of globSync(join(folder, "*.ts"))) writeFileSync(file, adapt(readFileSync(file, "utf8")));
-  // Otherwise each project would make up a secret of its own.
-  const secrets = join(project, "../secrets", example);
-  mkdirSync(secrets, { recursive: true });
-  cpSync(secrets, folder, { recursive: true });
   command(folder, "npx", "--no-install", "cdktf-mesos", "synth");
-  for (const name of globSync(".cluster-secrets", { cwd: folder }))
-    cpSync(join(folder, name), join(secrets, name), { recursive: true });
   const stacks = join(folder, "cdktf.out/stacks");
   const names = globSync("**", { cwd: stacks }).filter((name) => statSync(join(stacks, name)).isFile());
   const contentOf = (name: string): unknown => {

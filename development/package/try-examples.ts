@@ -5,7 +5,7 @@ import { rehearse } from "./rehearse";
 import { planStack } from "./simulated-cloud";
 import { REPOSITORY } from "../repository";
 
-const EXAMPLES = join(REPOSITORY, "examples");
+export const EXAMPLES = join(REPOSITORY, "examples");
 
 /** Other trials rehearse the programs of the README and of a new project. */
 const ONLY_PLANNED = ["minimal", "own-application"];
