@@ -15,7 +15,7 @@ export function checkInstalled(repository: string, project: string): void {
   accessSync(join(installed, "simulation/node_modules/ssh2/package.json"));
   // Yarn installs bundled packages beside ours.
   const { resolve } = createRequire(join(realpathSync(installed), "package.json"));
-  for (const name of ["yaml", "pako", "tsx"]) resolve(name);
+  for (const name of ["yaml", "smol-toml", "pako", "tsx"]) resolve(name);
 }
 
 /**

@@ -311,6 +311,38 @@ describe("the proxy", () => {
     expect(outcome(yaml, clients)).toMatchObject(refusal("client certificates"));
   });
 
+  describe("with a file in TOML", () => {
+    const yaml = behind(
+      mounting("./d:/d", ["--providers.file.directory=/d"]),
+      "routers.web.middlewares=safe@file",
+    );
+    const withPolicy = (value: string) => ({
+      "d/a.toml": `[http.middlewares.safe.headers]\ncontentSecurityPolicy = ${value}`,
+    });
+
+    it.each([
+      `"""\\\n  default-src 'self'; \\\n  img-src *\\\n  """`,
+      `"""\ndefault-src 'self'; img-src *"""`,
+      String.raw`"default-src \u0027self\u0027; img-src *"`,
+    ])("reads the string %j", (value) => {
+      expect(routesOf(yaml, withPolicy(value))).toMatchObject([
+        { responseHeaders: { "Content-Security-Policy": "default-src 'self'; img-src *" } },
+      ]);
+    });
+
+    it.each([
+      ["an open string", '"canary', "a.toml:2"],
+      ["a key that is there twice", '"a"\ncontentSecurityPolicy = "canary"', "a.toml:3"],
+      ["deep lists", "[".repeat(50_000), "a.toml"],
+      ["deep tables", `{ ${"a.".repeat(50_000)}a = 1 }`, "a.toml"],
+    ])("refuses %s", (_, value, place) => {
+      const { refused } = outcome(yaml, withPolicy(value));
+
+      expect(refused).toMatch(new RegExp(`${place}.*must be valid YAML or TOML`));
+      expect(refused).not.toContain("canary");
+    });
+  });
+
   it("may be of version 1", () => {
     const command = [
       "--docker",

@@ -99,7 +99,9 @@ function dynamicFiles(fixed: Settings, files: MountedFiles): MountedFile[] {
 function settingsIn({ path, text, tree }: MountedFile, { budget }: MountedFiles): Setting[] {
   try {
     const { file } = tree.at;
-    const all = /\.toml$/i.test(path) ? readToml(file, text) : flattened(readYaml(file, text, budget)[0]);
+    const all = /\.toml$/i.test(path)
+      ? readToml(file, text, budget)
+      : flattened(readYaml(file, text, budget)[0]);
     const template = all.find(({ key, value }) => /^http\.middlewares\./i.test(key) && value.includes("{{"));
     if (template !== undefined) throw new Fatal("it is a template", template.tree.at);
     // The content of a config is a part of the Compose file, and may have its variables.
