@@ -125,7 +125,7 @@ export class HostProcess extends Process {
     return {
       run: (program, args) =>
         clock
-          .sleep(0.01)
+          .sleep(program.endsWith("/fetch-secrets") ? machine.world.secretsSec : 0.01)
           .then(() =>
             program.endsWith("/accept-routes")
               ? this.acceptRoutes(args)

@@ -64,6 +64,35 @@ it("a launcher that has missed the rotation restarts them too", () =>
     expect(await watch(story, "web")).toEqual({ starts: 3, fewest: 2 });
   }, 3));
 
+it("a replica that has read the old value restarts, even if it starts only after the launcher's look", () =>
+  Story.play(async (story) => {
+    const rotate = playAws(story);
+    await story.operator.deploy({ ...WEB, replicas: 1, name: "first" }, false);
+    await story.world.sleep(60);
+    story.world.secretsSec = 50;
+    await story.operator.install({ ...WEB, replicas: 1 });
+    await story.world.sleep(5);
+    story.world.secretsSec = 0.01;
+    rotate();
+    await story.world.sleep(200);
+
+    expect(story.world.trace.filter((line) => line.includes("launches web-1"))).toHaveLength(2);
+    expect(story.running).toContain("web-1:good-0");
+  }));
+
+it("a rotation while no service has the secret restarts none that comes later", () =>
+  Story.play(async (story) => {
+    const rotate = playAws(story);
+    await story.operator.deploy({ ...WEB, replicas: 1, name: "first" }, false);
+    await story.world.sleep(60);
+    await story.operator.remove("first");
+    await story.world.sleep(60);
+    rotate();
+    await story.operator.install(WEB);
+
+    expect((await watch(story, "web")).starts).toBe(3);
+  }));
+
 it("a secret of the user's own, and an outage of AWS, restart nothing", () =>
   Story.play(async (story) => {
     const rotate = playAws(story);

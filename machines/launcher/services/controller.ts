@@ -51,7 +51,7 @@ export class ServiceController implements Controller {
     private readonly capacity: VolumeCapacity,
   ) {
     this.endings = new Endings(launcher, departures);
-    this.rotations = new Rotations(launcher);
+    this.rotations = new Rotations(launcher, this.starts);
   }
 
   public owns(name: string): boolean {

@@ -11,6 +11,11 @@ const LOOK_SEC = 30;
 
 const WHY = "AWS has rotated its secret";
 
+/** A try to start a replica that the view does not show yet. */
+interface Start {
+  readonly submitted?: { readonly framework: string };
+}
+
 /** Only the leader looks. It stores nothing: the next one compares the starts of tasks with the age of each secret. */
 export class Rotations {
   private readonly aws: Aws;
@@ -19,11 +24,17 @@ export class Rotations {
   private readonly problems = new Map<string, string>();
   /** The frameworks of the tasks that have an old value. */
   private outdated = new Set<string>();
+  /** The tries that may have read an old value, with their replicas. One can wait a long time for its turn and an offer. */
+  private readonly outdatedStarts = new Map<Start, string>();
   /** By service: when one of its tasks was last chosen to end. Times are by `Clock.elapsed`. */
   private readonly chosenAt = new Map<string, number>();
   private lookedAt = -Infinity;
 
-  constructor(private readonly launcher: Pick<Launcher, "host" | "view" | "leads" | "services" | "wake">) {
+  /** @param starts by replica */
+  constructor(
+    private readonly launcher: Pick<Launcher, "host" | "view" | "leads" | "services" | "wake">,
+    private readonly starts: ReadonlyMap<string, Start>,
+  ) {
     this.aws = new Aws(launcher.host);
   }
 
@@ -32,6 +43,11 @@ export class Rotations {
     const { host, leads, services } = this.launcher;
     if (!leads) this.versions.clear();
     else if (host.clock.elapsed() - this.lookedAt >= LOOK_SEC) void this.look();
+    for (const [start, replica] of this.outdatedStarts) {
+      if (this.starts.get(replica) === start) continue;
+      this.outdatedStarts.delete(start);
+      if (start.submitted !== undefined) this.outdated.add(start.submitted.framework);
+    }
     if (!leads || this.outdated.size === 0) return [];
     const live = tasks.filter((task) => task.isLive && !task.isFill);
     this.outdated = this.outdated.intersection(new Set(live.map(({ framework }) => framework)));
@@ -58,8 +74,10 @@ export class Rotations {
   private async look(): Promise<void> {
     const { host, services } = this.launcher;
     const definitions = [...services.values()].flatMap(({ installed }) => installed);
+    const secrets = new Set(definitions.flatMap(({ rotatedSecrets = [] }) => rotatedSecrets));
+    for (const secret of this.versions.keys()) if (!secrets.has(secret)) this.versions.delete(secret);
     this.lookedAt = Infinity;
-    for (const secret of new Set(definitions.flatMap(({ rotatedSecrets = [] }) => rotatedSecrets))) {
+    for (const secret of secrets) {
       const version = await currentVersion(this.aws, secret);
       if ("problem" in version) {
         if (this.problems.get(secret) !== version.problem)
@@ -76,6 +94,9 @@ export class Rotations {
         before !== undefined || (startedAt > 0 && startedAt < version.createdAt);
       for (const task of this.launcher.view.tasks)
         if (users.some(({ hash }) => hash === task.hash) && isOld(task)) this.outdated.add(task.framework);
+      for (const [replica, start] of this.starts)
+        if (before !== undefined && users.some((one) => one.replica === replica))
+          this.outdatedStarts.set(start, replica);
       this.launcher.wake();
     }
     this.lookedAt = host.clock.elapsed();

@@ -27,6 +27,8 @@ export class World {
   public isCongested = false;
   /** Answers the requests of masters to the internet and to AWS. */
   public web: Web = async () => ({ ok: false, text: "no network" });
+  /** Time from the reading of secrets in AWS until their task can be launched. */
+  public secretsSec = 0.01;
   /** A binary heap. */
   private readonly timers: Timer[] = [];
   private count = 0;
