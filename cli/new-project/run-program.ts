@@ -15,9 +15,10 @@ export function runProgram(
   folder: string,
   [program, ...args]: readonly [string, ...string[]],
   signal: AbortSignal,
+  env = process.env,
 ): Promise<string> {
   signal.throwIfAborted();
-  const child = spawn(program, args, { cwd: folder, stdio: ["ignore", "pipe", "pipe"], signal });
+  const child = spawn(program, args, { cwd: folder, env, stdio: ["ignore", "pipe", "pipe"], signal });
   const output = { stdout: "", stderr: "" };
   child.stdout.setEncoding("utf8").on("data", (text: string) => (output.stdout += text));
   child.stderr.setEncoding("utf8").on("data", (text: string) => (output.stderr += text));

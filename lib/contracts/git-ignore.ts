@@ -1,7 +1,8 @@
 /** Adds to a `.gitignore`, for the synth and for commands. */
-import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import { join } from "node:path";
+import { attempt } from "./attempt";
+import { ignoredAmong } from "./git";
 import { textOrEmpty } from "./text-file";
 
 /**
@@ -16,8 +17,8 @@ export function ignoreInGit(folder: string, patterns: readonly string[]): void {
   const lines = text.split(/\r?\n/).map((line) => line.replace(/^!/, ""));
   const missing = patterns.filter((pattern) => !lines.includes(pattern));
   if (missing.length === 0) return;
-  const args = ["check-ignore", "--no-index", ...missing.map(exampleOf)];
-  const ignored = String(spawnSync("git", args, { cwd: folder }).stdout).split("\n");
+  // Without an answer from git, all are added: a pattern too many does no harm, but a missing one could publish a secret.
+  const ignored = attempt(() => ignoredAmong(folder, missing.map(exampleOf))) ?? [];
   const added = missing.filter((pattern) => !ignored.includes(exampleOf(pattern)));
   if (added.length > 0) fs.appendFileSync(file, `${/[^\n]$/.test(text) ? "\n" : ""}${added.join("\n")}\n`);
 }

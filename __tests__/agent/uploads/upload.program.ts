@@ -11,6 +11,7 @@ import { cachedDigests } from "../../../lib/task/volumes/uploads/digest-cache";
 import { listSource } from "../../../lib/task/volumes/uploads/source-files";
 import { uploadEntries, versionOf } from "../../../lib/task/volumes/uploads/upload-entries";
 import type { UploadEntry } from "../../../lib/contracts/upload-format";
+import { commitFiles } from "../../support/repositories";
 
 const DATA = "volume/data/folders/app";
 
@@ -137,6 +138,22 @@ describe("an upload", () => {
       0o750, 0o640,
     ]);
     expect(read("volume/data")[".group-only"]).toBe("/folders/app/conf\0/folders/app/conf/db\0");
+  });
+
+  it("gives tracked files the modes of other clones, if a umask has closed the whole clone", () => {
+    commitFiles(at("app"), { "conf/page": "1" });
+    write("app", { own: "1" });
+    execFileSync("chmod", ["-R", "go=", at("app")]);
+    upload({});
+
+    expect(["conf", "conf/page", "own"].map((name) => fs.statSync(at(DATA, name)).mode & 0o4)).toEqual([
+      4, 4, 0,
+    ]);
+  });
+
+  it("stops if git cannot say which files another clone would have", () => {
+    expect(upload({ ".git": "gitdir: /gone", page: "1" })).toContain("cannot be read");
+    expect(fs.existsSync(at(DATA))).toBe(false);
   });
 
   it("follows no link of a task, and reads no pipe", () => {

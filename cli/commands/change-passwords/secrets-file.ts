@@ -1,7 +1,7 @@
 /** Saves a secret in the variables that `lib/machine/setup/changed-secret.ts` declares. */
-import { spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import * as path from "node:path";
+import { trackedAt, workTreeAround } from "../../../lib/contracts/git";
 import { ignoreInGit } from "../../../lib/contracts/git-ignore";
 import { CHECKSUMS, SECRETS } from "../../../lib/contracts/terraform-names";
 import { textOrEmpty } from "../../../lib/contracts/text-file";
@@ -9,10 +9,9 @@ import { sha256 } from "../../../lib/contracts/hash";
 import { writePrivately } from "../../../client/cluster/state-copy/notes";
 import { SECRETS_FILE } from "../../new-project/secrets";
 
-/** @throws Error if Git tracks the file, so that the next commit would publish the secret */
+/** @throws Error if Git tracks the file, so that the next commit would publish the secret, or if Git cannot tell */
 export function requireUntracked(project: string): void {
-  const args = ["ls-files", "--error-unmatch", SECRETS_FILE];
-  if (spawnSync("git", args, { cwd: project, stdio: "ignore" }).status !== 0) return;
+  if (workTreeAround(project) === undefined || trackedAt(project, SECRETS_FILE).length === 0) return;
   throw new Error(
     `the new secret belongs in ${SECRETS_FILE}, but Git tracks that file; run: git rm --cached ${SECRETS_FILE}`,
   );

@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { gitEnvironment } from "../../../lib/contracts/git";
 import { runProgram } from "../../new-project/run-program";
 import { forGit, type Source } from "./source";
 import { npmInstall, type Work } from "./installation";
@@ -13,7 +14,7 @@ export async function mergeClone(work: Work, { kind, place }: Source): Promise<v
   const { home, undo, announce, signal } = work;
   // these are quick, and must also run after an interrupt
   const git = async (...args: string[]) =>
-    (await runProgram(home, ["git", ...args], new AbortController().signal)).trim();
+    (await runProgram(home, ["git", ...args], new AbortController().signal, gitEnvironment())).trim();
   if (!fs.existsSync(path.join(home, ".git")))
     throw new Error(`${home} is a copy of the repository without .git, so nothing can be merged into it`);
   if (kind === "tarball" || (kind === "folder" && !fs.existsSync(path.join(place, ".git"))))
@@ -25,7 +26,7 @@ export async function mergeClone(work: Work, { kind, place }: Source): Promise<v
     throw new Error("the clone has an unfinished merge; commit it, or run git merge --abort");
 
   const remote = { upstream: [], folder: [place, "HEAD"], git: forGit(place) }[kind];
-  await runProgram(home, ["git", "fetch", "--quiet", "--", ...remote], signal);
+  await runProgram(home, ["git", "fetch", "--quiet", "--", ...remote], signal, gitEnvironment());
   const newer = await git("rev-parse", kind === "upstream" ? "@{upstream}" : "FETCH_HEAD").catch(
     (cause: unknown) => {
       throw new Error("the clone follows no upstream branch; name a git URL or another clone", { cause });

@@ -5,7 +5,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import * as fs from "node:fs";
-import * as os from "node:os";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { STATE_COPY_FILE, type StateCopySettings } from "../../../lib/contracts/state-copy-format";
@@ -13,7 +12,7 @@ import type { DeclaredAccess } from "../../../lib/contracts/provisioner-access";
 import { provisionerEnvironment } from "../../../lib/contracts/provisioner-format";
 import type { ProvisionerInputs } from "../../../lib/contracts/provisioner-inputs";
 import { textOf } from "../../ssh-keys/read-key";
-import { userName } from "../../terminal/user-name";
+import { personIn } from "../releases/checkout";
 import { BRIEF, isForced, REFUSED } from "../state-copy/keep-state";
 import { StateNotes } from "../state-copy/notes";
 import { NO_LINEAGE } from "../state-copy/rules";
@@ -64,7 +63,7 @@ export async function markCopy(input: ProvisionerInputs["mark-copy"]): Promise<v
   const { machines, scratch, loadKeys } = machinesOf(apply.access, { shares: false });
   await loadKeys();
   const [cluster, until] = [settings.clusters.join(), Date.now() + BRIEF_MS];
-  const who = `${userName()}@${os.hostname()} (cdktf or Terraform)`;
+  const who = `${personIn()} (cdktf or Terraform)`;
   let isMarked = false;
   for (const master of machines) {
     for (;;) {

@@ -2,6 +2,8 @@
 import { randomBytes } from "node:crypto";
 import * as os from "node:os";
 import * as path from "node:path";
+import { attempt } from "../../../lib/contracts/attempt";
+import { askGit } from "../../../lib/contracts/git";
 import {
   type Origin,
   PERSON_VARIABLE,
@@ -9,7 +11,7 @@ import {
   type Sources,
 } from "../../../lib/contracts/release-format";
 import { userName } from "../../terminal/user-name";
-import { git, readRepository, type Repository, shortLine, workTreeOf } from "./repository";
+import { readRepository, type Repository, shortLine, workTreeOf } from "./repository";
 
 /** The repositories of a stack's `Sources`. */
 export interface Checkout {
@@ -28,7 +30,10 @@ export function inMemory(): Memo {
     (known.has(key) ? known : known.set(key, read())).get(key) as Value;
 }
 
-/** @param stackFolder the folder to which the sources are relative */
+/**
+ * @param stackFolder the folder to which the sources are relative
+ * @throws Error if git cannot read one of the repositories
+ */
 export function readCheckout(stackFolder: string, sources: Sources, memo: Memo = inMemory()): Checkout {
   const projectFolder = path.resolve(stackFolder, sources.project);
   const repositoryOf = (relative: string): Repository | undefined => {
@@ -59,7 +64,7 @@ export function originOf({ project }: Checkout, application: Repository | undefi
 
 /** The signature of a command that reads no files of the project. */
 export function newSignature(folder = process.cwd()): Signature {
-  return { id: randomBytes(6).toString("hex"), person: shortLine(personIn(folder)) };
+  return { id: randomBytes(6).toString("hex"), person: personIn(folder) };
 }
 
 /** Adds the commits of a checkout to a signature. */
@@ -69,14 +74,13 @@ export function withCommits(signature: Signature, checkout: Checkout): Signature
 }
 
 /** In CI, the person is the one who has started the job. Nobody checks the name: it is a record, and no proof. */
-function personIn(folder: string): string {
+export function personIn(folder = process.cwd()): string {
   const given = [PERSON_VARIABLE, "GITHUB_ACTOR", "GITLAB_USER_LOGIN"].map((name) =>
     process.env[name]?.trim(),
   );
-  return (
-    given.find(Boolean) ||
-    git(folder, "config", "user.email") ||
-    git(folder, "config", "user.name") ||
-    `${userName()}@${os.hostname()}`
+  // The login is a true name too, and a command like `stop` must work while git does not.
+  const setting = (name: string) => attempt(() => askGit(folder, ["config", name]));
+  return shortLine(
+    given.find(Boolean) || setting("user.email") || setting("user.name") || `${userName()}@${os.hostname()}`,
   );
 }

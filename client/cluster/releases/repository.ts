@@ -1,5 +1,7 @@
-/** Reads git. Nothing here changes a repository or uses the network, and a failure only means that the answer is not known. */
-import { spawnSync } from "node:child_process";
+/** The commit of a work tree, and its relation to others. Each function throws if git cannot read the repository. */
+import * as fs from "node:fs";
+import { relative } from "node:path";
+import { askGit, git, ignoredAmong, trackedAt, workTreeAround } from "../../../lib/contracts/git";
 import {
   ANCESTOR_DIGITS,
   type Ancestry,
@@ -22,23 +24,7 @@ export type Relation = "contains" | "older" | "apart";
 /** Variables in which GitHub and GitLab name the branch of a checkout that has none. */
 const BRANCH_VARIABLES = ["CI_COMMIT_BRANCH", "GITHUB_HEAD_REF", "GITHUB_REF_NAME"];
 
-/** In a hook, these would lead git to the hook's repository from any folder. */
-const OF_HOOKS = { GIT_DIR: undefined, GIT_WORK_TREE: undefined, GIT_INDEX_FILE: undefined };
-
 const MOST_CHARACTERS = 100;
-
-/** The output of git; undefined if it fails, or is not installed. */
-export function git(folder: string, ...args: string[]): string | undefined {
-  const { status, stdout } = spawnSync("git", args, {
-    cwd: folder,
-    env: { ...process.env, ...OF_HOOKS, GIT_OPTIONAL_LOCKS: "0", GIT_NO_LAZY_FETCH: "1" },
-    encoding: "utf8",
-    stdio: ["ignore", "pipe", "ignore"],
-    maxBuffer: Infinity,
-    timeout: 60_000,
-  });
-  return status === 0 ? stdout.replace(/\n$/, "") : undefined;
-}
 
 /** A text from git or the environment as one short line. */
 export function shortLine(text: string): string {
@@ -47,48 +33,53 @@ export function shortLine(text: string): string {
 
 /** The top of the work tree that has a folder. A repository that ignores the folder says nothing about its files, so it does not count. */
 export function workTreeOf(folder: string): string | undefined {
-  const [top, prefix] = git(folder, "rev-parse", "--show-toplevel", "--show-prefix")?.split("\n") ?? [];
-  const isIgnored = (): boolean =>
-    git(folder, "check-ignore", "--quiet", "--no-index", ".") !== undefined && !git(folder, "ls-files", ".");
-  return top && !(prefix && isIgnored()) ? top : undefined;
+  const top = workTreeAround(folder);
+  if (top === undefined || !fs.existsSync(folder)) return undefined;
+  const path = relative(top, fs.realpathSync(folder));
+  return path && ignoredAmong(top, [path]).length > 0 && trackedAt(top, path).length === 0 ? undefined : top;
 }
 
 /** Reads the top folder of a work tree. The result is undefined if it has no commit yet. */
 export function readRepository(folder: string): Repository | undefined {
-  const [isShallow, id] =
-    git(folder, "rev-parse", "--is-shallow-repository", "HEAD^{commit}")?.split("\n") ?? [];
+  // This fails if the branch is damaged, which the next command would take for one without a commit.
+  const ownBranch = askGit(folder, ["symbolic-ref", "--quiet", "--short", "HEAD"]);
+  const id = askGit(folder, ["rev-parse", "--quiet", "--verify", "HEAD"]);
   if (id === undefined) return undefined;
   // Unlike `log`, this has the parents in a shallow clone too.
-  const [head = "", message = ""] = (git(folder, "cat-file", "commit", id) ?? "").split("\n\n");
+  const [head = "", message = ""] = git(folder, ["cat-file", "commit", id]).split("\n\n");
   const parents = [...head.matchAll(/^parent (\w+)$/gm)].map(([, parent = ""]) => parent);
-  const listed = git(folder, "rev-list", "--skip=1", `--max-count=${MOST_ANCESTORS}`, id, "--") ?? "";
+  const listed = git(folder, ["rev-list", "--skip=1", `--max-count=${MOST_ANCESTORS}`, id, "--"]);
   const ancestors = [...parents, ...listed.split("\n")]
     .filter(Boolean)
     .map((one) => one.slice(0, ANCESTOR_DIGITS));
-  const branch =
-    git(folder, "symbolic-ref", "--quiet", "--short", "HEAD") ??
-    BRANCH_VARIABLES.map((name) => process.env[name]).find(Boolean);
+  const branch = ownBranch ?? BRANCH_VARIABLES.map((name) => process.env[name]).find(Boolean);
   const commit: Commit = {
     id,
-    isDirty: git(folder, "status", "--porcelain", "--untracked-files=normal") !== "",
+    // To find renames, a partial clone would have to fetch files.
+    isDirty: git(folder, ["status", "--porcelain", "--untracked-files=normal", "--no-renames"]) !== "",
     subject: shortLine(message.split("\n")[0] ?? ""),
     branch: branch && shortLine(branch),
     time: Number(/^committer .* (\d+) \S+$/m.exec(head)?.[1] ?? 0),
   };
+  const isShallow = git(folder, ["rev-parse", "--is-shallow-repository"]) === "true";
   return {
     folder,
     commit,
-    ancestry: { id, ancestors: [...new Set(ancestors)], isShallow: isShallow === "true" },
+    ancestry: { id, ancestors: [...new Set(ancestors)], isShallow },
   };
 }
 
 /** Undefined if the clone lacks the other commit, or is too shallow to tell. */
 export function relationTo({ folder, commit, ancestry }: Repository, other: string): Relation | undefined {
   if (other === commit.id || ancestry.ancestors.includes(other.slice(0, ANCESTOR_DIGITS))) return "contains";
-  if (!/^[0-9a-f]{40,64}$/.test(other) || git(folder, "cat-file", "-e", other) === undefined)
-    return undefined;
-  const base = git(folder, "merge-base", commit.id, other);
+  if (!/^[0-9a-f]{40,64}$/.test(other) || !hasCommit(folder, other)) return undefined;
+  const base = askGit(folder, ["merge-base", commit.id, other]);
   if (base === other) return "contains";
   if (base === commit.id) return "older";
   return ancestry.isShallow ? undefined : "apart";
+}
+
+/** A partial clone fails at `cat-file -e`, because it may not fetch the commit. With `--missing`, git does not try. */
+function hasCommit(folder: string, id: string): boolean {
+  return git(folder, ["rev-list", "--missing=allow-any", "--ignore-missing", "--no-walk", id, "--"]) !== "";
 }

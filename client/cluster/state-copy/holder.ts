@@ -3,7 +3,7 @@ import * as fs from "node:fs";
 import * as os from "node:os";
 import { program } from "commander";
 import { sha256 } from "../../../lib/contracts/hash";
-import { userName } from "../../terminal/user-name";
+import { personIn } from "../releases/checkout";
 import { BRIEF } from "./keep-state";
 
 /** The same only for processes that see each other. Jobs in containers may share their host name and their folder. */
@@ -19,9 +19,11 @@ export function ownToken(isBrief: boolean): string {
   return `${place()}-${process.pid}${isBrief ? BRIEF : ""}`;
 }
 
-/** The name for people. */
+let person: string | undefined;
+
+/** The person, as `releases` names them, and the command. */
 export function ownName(): string {
-  return `${userName()}@${os.hostname()} (${program.args[0] ?? "a command"})`.replace(/\s/g, " ");
+  return `${(person ??= personIn())} (${program.args[0] ?? "a command"})`.replace(/\s/g, " ");
 }
 
 /** Whether a token is that of a command that ran in this folder, and has ended. */

@@ -18,7 +18,15 @@ import { withLaunchers } from "./connection";
 import type { Launchers } from "./launchers";
 
 /** Each folder is read once for all provisioners of a run, so a checkout during the deploy does not split it. */
-const checkoutOf = ({ sources }: OfRelease): Checkout => readCheckout(process.cwd(), sources, sharedInRun);
+function checkoutOf({ sources }: OfRelease): Checkout {
+  try {
+    return readCheckout(process.cwd(), sources, sharedInRun);
+  } catch (error) {
+    // A destroy deploys no code, so it needs no commit.
+    if (runKind() === "destroy") return { tasks: new Map() };
+    throw error;
+  }
+}
 
 /** The signature for the changes of a provisioner. */
 export function signatureOf(input: OfRelease): Signature {

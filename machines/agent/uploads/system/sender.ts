@@ -1,11 +1,11 @@
 /** The end of an upload that runs where Terraform runs. */
-import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import { hostname } from "node:os";
-import { dirname } from "node:path";
+import { dirname, join, relative } from "node:path";
 import { pipeline, Readable } from "node:stream";
 import { promisify } from "node:util";
 import { createGzip } from "node:zlib";
+import { trackedAt, workTreeAround } from "../../../../lib/contracts/git";
 import { sha256 } from "../../../../lib/contracts/hash";
 import { EVENTS_VARIABLE } from "../../../protocol/provisioner-events";
 import {
@@ -73,17 +73,24 @@ function* body(request: Request, source: string): Generator<Buffer> {
   }
 }
 
-/** Marks the entries that another clone would lack. Without git, those are all that may be data. */
+/**
+ * Marks the entries that another clone would lack. Without git, those are all that may be data.
+ *
+ * @throws Error if git cannot read the repository, as another clone would then remove unmarked files
+ */
 function withOrigins(
   { source, root, entries, isWritable }: UploadManifest,
   origin: string,
 ): readonly UploadEntry[] {
-  const git = spawnSync("git", ["-C", source, "ls-files", "-z", "--recurse-submodules"], {
-    encoding: "utf8",
-    maxBuffer: Infinity,
+  const top = fs.existsSync(source) ? workTreeAround(fs.realpathSync(source)) : undefined;
+  if (top === undefined) return isWritable ? entries.map((entry) => ({ ...entry, origin })) : entries;
+  const path = relative(top, fs.realpathSync(source));
+  const files = trackedAt(top, path || ".").map((file) => join(root, file.slice(path.length)));
+  const tracked = new Set(files.flatMap((file) => lineage(file)));
+  // In a clone that was made with a umask like 077, the modes are nobody's choice, and other clones do not have them.
+  const isMasked = (fs.statSync(join(top, ".git")).mode & 0o004) === 0;
+  return entries.map((entry) => {
+    if (!tracked.has(entry.path)) return { ...entry, origin };
+    return isMasked ? { ...entry, isPrivate: undefined, isGroupOnly: undefined } : entry;
   });
-  if (git.status !== 0 && !isWritable) return entries;
-  const files = git.status === 0 ? git.stdout.split("\0") : [];
-  const tracked = new Set(files.flatMap((file) => lineage(`${root}/${file}`)));
-  return entries.map((entry) => (tracked.has(entry.path) ? entry : { ...entry, origin }));
 }
