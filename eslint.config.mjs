@@ -209,6 +209,14 @@ const noLiteralSpread = {
   }),
 };
 
+/** Refuses `existsSync`, which takes a file that cannot be reached for a missing one. */
+const noExistsSync = {
+  create: (context) => ({
+    "Identifier[name='existsSync']": (node) =>
+      context.report({ node, message: "use exists from lib/contracts/existence.ts" }),
+  }),
+};
+
 /** Refuses any path into `cli/migration` but that of its index, also in `require`. */
 const oneMigrationEntry = {
   create: (context) => ({
@@ -227,6 +235,7 @@ export default tseslint.config(
     plugins: {
       local: {
         rules: {
+          "no-exists-sync": noExistsSync,
           "no-import-cycle": noImportCycle,
           "no-literal-spread": noLiteralSpread,
           "one-migration-entry": oneMigrationEntry,
@@ -245,6 +254,7 @@ export default tseslint.config(
     files: ["{lib,machines,client,cli,simulation,development,__tests__/drills}/**/*.{ts,js,mjs}"],
     rules: { "local/no-import-cycle": "error" },
   },
+  { files: ["{lib,client,cli}/**/*.ts"], rules: { "local/no-exists-sync": "error" } },
   { files: ["{cli,development}/**/*.ts"], rules: { "local/one-migration-entry": "error" } },
   {
     files: ["lib/**/*.{ts,mjs}"],

@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import { join } from "node:path";
 import { TerraformStack, TerraformVariable, Testing } from "cdktf";
@@ -35,11 +36,21 @@ describe("TaskSecret.fromCommand", () => {
     const { files, template } = synth(shell(`echo >>${count}; printf 'two\\n%s \\n' lines`));
 
     expect(files.map((file) => [fs.readFileSync(file, "utf8"), fs.statSync(file).mode & 0o777])).toEqual([
-      ["two\nlines ", 0o600],
+      ["two\nlines \n", 0o600],
     ]);
     expect(fs.readFileSync(count, "utf8")).toBe("\n");
-    expect(template).toMatch(/sensitive\(file\(\\"secrets\/commands\//);
+    expect(template).toMatch(/sensitive\(replace\(file\(\\"secrets\/commands\//);
     expect(template).not.toContain("lines ");
+  });
+
+  it("saves a key that OpenSSH can load, and a password without its line break", () => {
+    const key = join(writeProject({}), "key");
+    execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", key]);
+
+    expect(execFileSync("ssh-keygen", ["-y", "-f", ...synth(["cat", key]).files])).toEqual(
+      fs.readFileSync(`${key}.pub`),
+    );
+    expect(fs.readFileSync(synth(["echo", "password"]).files[0] ?? "", "utf8")).toBe("password");
   });
 
   it.each([

@@ -166,6 +166,46 @@ describeTerraform("a secret from Terraform", () => {
     expect(JSON.stringify(await stack.stateJson())).not.toContain(base64(values.json));
   });
 
+  it("keeps a decomposed letter in 60 kB, and refuses more than fits into a variable", async () => {
+    const a = DECOMPOSED + "x".repeat(60_000);
+
+    const { stack, errors } = await applied({ a }, "file");
+
+    expect(errors).toBe("[]");
+    expect(
+      sentBy(stack)
+        .flatMap(({ files }) => files?.parts)
+        .join(""),
+    ).toBe(JSON.stringify({ "file 1": base64(a) }));
+    expect(() => exactSecrets([], { TF_VAR_a: a, TF_VAR_b: a })).toThrow(
+      "(a, b) must have at most 90000 bytes",
+    );
+  });
+
+  it.each([
+    ["variable", base64("one\r\ntwo")],
+    ["file", base64("one\r\ntwo\r\n")],
+  ] as const)(
+    "from a command with several lines keeps its last line break only in a file: %s",
+    async (use, sent) => {
+      process.env.CDKTF_OUTDIR = "cdktf.out";
+      const stack = declare(
+        (scope) => ({ KEY: TaskSecret.fromCommand(scope, ["printf", String.raw`one\r\ntwo\r\n`]) }),
+        use,
+      );
+      delete process.env.CDKTF_OUTDIR;
+      await stack.validate();
+      const options = { folder: stack.directory, environment: stack.env as Record<string, string> };
+
+      await runTerraform(["apply", "-input=false", "-auto-approve"], {
+        ...options,
+        signal: new AbortController().signal,
+      });
+
+      expect(JSON.stringify(sentBy(stack))).toContain(sent);
+    },
+  );
+
   it("is refused if it has decomposed letters, and Terraform computes with it", () => {
     const { directory } = declare((scope) => ({
       PASSWORD: TaskSecret.fromVariable(scope, "password"),

@@ -15,7 +15,7 @@ import { identityOf, startVolumeData } from "../../client/cluster/volumes/volume
 import { withVolumeLock } from "../../client/cluster/volumes/volume-lock";
 import { noteBackup } from "../../client/cluster/volumes/volume-states";
 import { CLUSTER_HELP } from "../command-line/help";
-import { COMMAND, print, progress } from "../../client/terminal/print";
+import { COMMAND, print, progress, warn } from "../../client/terminal/print";
 
 interface BackupOptions {
   readonly to?: string;
@@ -96,7 +96,10 @@ async function backUp(
     const restic = new Restic(repository);
     await restic.prepare();
     // A backup must also work without masters.
-    const images = imageTags(await queryPins(cluster).catch(() => []));
+    const pins = await queryPins(cluster).catch(
+      () => void warn("no master answers, so the backup will not record the images that wrote its data"),
+    );
+    const images = imageTags(pins ?? []);
     return withVolumeLock(cluster, volume, { kind: "backup" }, async () =>
       restic.store(volume, archiveOf(cluster, volume, direct), await identityOf(cluster, volume), images),
     );

@@ -1,5 +1,5 @@
-import { existsSync } from "node:fs";
 import { Command } from "commander";
+import { exists } from "../../lib/contracts/existence";
 import { loginEnvironment } from "../../client/cluster/aws-cli";
 import { skipSynthOption } from "../command-line/deploy-options";
 import { findMaster, masterOf } from "../machine-image/packer-template";
@@ -64,7 +64,7 @@ async function image(
   named: string | undefined,
   { name, skipSynth, region: given, subnet }: Options,
 ): Promise<void> {
-  if (named !== undefined && DOCKER_SUBCOMMANDS.includes(named) && !existsSync(named))
+  if (named !== undefined && DOCKER_SUBCOMMANDS.includes(named) && !exists(named))
     command.error(
       `error: image builds an AMI for AWS. For the images of your containers, run: npx ${COMMAND} images`,
     );

@@ -1,8 +1,8 @@
 /** Opens the shared logins while the synth runs. They run nothing, and a later session uses one only if it needs exactly that login. */
 import { spawn } from "node:child_process";
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { exists } from "../../lib/contracts/existence";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
 import { withKeyAgents } from "../../client/cluster/ssh/key-agent";
 import { bastionLogin, machineLogin, otherKeyFiles } from "../../client/cluster/ssh/login";
@@ -37,7 +37,7 @@ export function canLogInEarly(cluster: DeployedCluster): boolean {
   const logins = cluster.masters.map((host) => machineLogin(cluster, host));
   if (cluster.bastion !== undefined) logins.push(bastionLogin(cluster, cluster.bastion));
   return (
-    logins.every(({ record }) => existsSync(join(recordsFolder(), record))) &&
+    logins.every(({ record }) => exists(join(recordsFolder(), record))) &&
     [cluster.privateKeyFile, ...otherKeyFiles(cluster)].every(needsNoPassphrase)
   );
 }
@@ -59,6 +59,6 @@ async function beginLogins(project: string, options: LoginOptions): Promise<(() 
     if (socket === undefined) return [];
     const ssh = spawn("ssh", [...args, "true"], { detached: true, stdio: "ignore" });
     ssh.on("error", () => undefined).unref();
-    return () => ssh.exitCode === null && !existsSync(socket);
+    return () => ssh.exitCode === null && !exists(socket);
   });
 }

@@ -1,6 +1,7 @@
 /** Finds stacks that are still deployed, although the program no longer has them. */
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { exists } from "../../lib/contracts/existence";
 import { DEFAULT_WORKSPACE, resourceIds, type State } from "../../client/stacks/backend";
 import {
   forgetStack,
@@ -121,7 +122,7 @@ function evaluateRemoval(
       return `WARNING: the stack ${name} is no longer in the program, but its state still has ${resources}, which may cost money. ${fix}: ${destroy}`;
     });
   // a state that has moved to another backend leaves its old file behind
-  if (notice.length > 0 && !fs.existsSync(recordFile(project, name)))
+  if (notice.length > 0 && !exists(recordFile(project, name)))
     notice.push(`If they are gone already, delete terraform.${name}.tfstate`);
   return { canDestroy, notice };
 }
@@ -130,6 +131,6 @@ function unreadable(project: string, { name }: KnownStack, { stackName, run }: T
   const [error] = diagnosticsIn(run.errors).filter(({ isError }) => isError);
   const reason = error?.summary || error?.detail[0] || `exit code ${run.code}`;
   const record = recordFile(project, name);
-  const forget = fs.existsSync(record) ? ` If it is destroyed, delete ${path.relative(project, record)}` : "";
+  const forget = exists(record) ? ` If it is destroyed, delete ${path.relative(project, record)}` : "";
   return `WARNING: the stack ${name} is no longer in the program, and may still be deployed; the state of ${stackName} could not be read (${reason}).${forget}`;
 }

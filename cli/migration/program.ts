@@ -1,6 +1,7 @@
 /** Reads what the new program declares for a cluster from its synthesized stacks. */
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { exists } from "../../lib/contracts/existence";
 import type { PlannedStack } from "../../client/terraform/stack-runner";
 import type { Amendment } from "../../lib/contracts/amendment-format";
 import { type DataMount, recordedServices, type ServiceData } from "../../lib/contracts/data-losses";
@@ -109,7 +110,7 @@ function valuesOf({ resource, spec }: Job, folder: string): Map<string, string |
   const secrets = files.flatMap(([quoted, file]) => {
     const name = JSON.parse(quoted) as string;
     const found = path.resolve(folder, file.replace("${path.module}", "."));
-    return fs.existsSync(found) ? [[name, fs.readFileSync(found)] as const] : [];
+    return exists(found) ? [[name, fs.readFileSync(found)] as const] : [];
   });
   const plain = Object.entries(spec.environment ?? {}).filter(([, value]) => value !== UNKNOWN);
   return new Map<string, string | Buffer>([...plain, ...secrets]);

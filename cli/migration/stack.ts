@@ -1,7 +1,7 @@
 /** The migration's work with Terraform on a stack. */
-import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { exists } from "../../lib/contracts/existence";
 import { withPins } from "../../client/cluster/pins";
 import { withStateUpload } from "../../client/cluster/state-copy";
 import { writeWhole } from "../../client/system/write-whole";
@@ -62,7 +62,7 @@ export class Stack {
   public async saveState(): Promise<void> {
     const { name, state } = this.found.stack;
     const file = path.join(os.homedir(), ".cdktf-mesos/migrated-states", `${name}-${state.lineage}.tfstate`);
-    if (fs.existsSync(file)) return;
+    if (exists(file)) return;
     writeWhole(file, JSON.stringify(state), { mode: 0o600 });
     progress(`${name}: a copy of the old state is in ${file}; delete it once all works`);
   }

@@ -1,5 +1,6 @@
 /** The nightly backup of a new project. */
 import * as fs from "node:fs";
+import { exists } from "../../lib/contracts/existence";
 import type { BackupPlan } from "./cluster-plan";
 import { newPassword, SECRETS_FILE } from "./secrets";
 
@@ -67,7 +68,7 @@ function ownPassword(repository: string, env: NodeJS.ProcessEnv): string | undef
   if (env.RESTIC_REPOSITORY_FILE || (env.RESTIC_REPOSITORY || repository) !== repository) return undefined;
   const file = env.RESTIC_PASSWORD_FILE;
   if (!file) return env.RESTIC_PASSWORD;
-  if (fs.existsSync(file)) return fs.readFileSync(file, "utf8").trim();
+  if (exists(file)) return fs.readFileSync(file, "utf8").trim();
   throw new Error(`RESTIC_PASSWORD_FILE must name a file, got ${JSON.stringify(file)}; correct or unset it`);
 }
 

@@ -1,5 +1,6 @@
-import { cpSync, existsSync } from "node:fs";
+import { cpSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
+import { exists } from "../../lib/contracts/existence";
 import { readJson, type Versions, writeJson } from "./json-file";
 
 /**
@@ -38,7 +39,7 @@ export function bundlePackages(repository: string, stage: string, names: readonl
 /** The folder in which Node finds a package from another one, like `node_modules/ssh2`. */
 function placeOf(name: string, repository: string, from: string): string {
   const place = join(from, "node_modules", name);
-  if (existsSync(join(repository, place))) return place;
+  if (exists(join(repository, place))) return place;
   if (from === ".") throw new Error(`the package ${name} is missing in ${repository}; run npm ci there`);
   return placeOf(name, repository, dirname(from));
 }

@@ -1,6 +1,7 @@
 /** Reads the Compose files of a new project. */
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { attempt } from "../../lib/contracts/attempt";
 import type { WebPort } from "../../lib/compose/web-port";
 import { printable } from "../../client/terminal/text";
 import type { Inspection } from "../../lib/compose/inspection";
@@ -76,7 +77,7 @@ function fileLocation(file: string): string {
 
 /** Also for a folder that does not exist yet. */
 function realPath(folder: string): string {
-  return fs.existsSync(folder)
-    ? fs.realpathSync(folder)
-    : path.join(realPath(path.dirname(folder)), path.basename(folder));
+  return (
+    attempt(() => fs.realpathSync(folder)) ?? path.join(realPath(path.dirname(folder)), path.basename(folder))
+  );
 }

@@ -2,6 +2,7 @@ import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import "../../lib/app/preload";
+import { exists } from "../../lib/contracts/existence";
 import { ComposeMount } from "../../lib/compose/planning/compose-service-options";
 import { filesIn } from "../../lib/compose/reading/project";
 import { projectNameOf } from "../../lib/compose/application-files";
@@ -20,9 +21,7 @@ type Options = Parameters<typeof inspect>[0];
  * @throws Error if a file is missing
  */
 export function inspectCompose(options: Options, mayBeOnAws = true): Inspection {
-  const missing = [...(options.files ?? []), ...(options.envFiles ?? [])].find(
-    (file) => !fs.existsSync(file),
-  );
+  const missing = [...(options.files ?? []), ...(options.envFiles ?? [])].find((file) => !exists(file));
   if (missing !== undefined) throw new Error(`there is no file ${JSON.stringify(missing)}; correct the path`);
   using outdir = fs.mkdtempDisposableSync(path.join(os.tmpdir(), "cdktf-mesos-compose-"));
   try {

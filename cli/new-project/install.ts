@@ -1,6 +1,7 @@
 import { hash } from "node:crypto";
 import * as path from "node:path";
 import * as fs from "node:fs";
+import { exists } from "../../lib/contracts/existence";
 import { succeeds } from "../../lib/contracts/attempt";
 import { COMPILER, type Origin } from "./packages";
 import { readJson, type Versions, writeJson } from "./json-file";
@@ -129,7 +130,7 @@ function compilerPlaces(lock: Lock): (readonly [place: string, source: string])[
 
 function removeDeadLinks(folder: string): void {
   for (const link of fs.readdirSync(folder).map((name) => path.join(folder, name))) {
-    if (!fs.existsSync(link)) fs.unlinkSync(link);
+    if (fs.statSync(link, { throwIfNoEntry: false }) === undefined) fs.unlinkSync(link);
   }
 }
 
@@ -151,7 +152,7 @@ type Lock = Readonly<Record<string, Locked>>;
 /** The packages from a registry in the origin's lock file; none if it has no such file. */
 export function lockedPackages({ library, isClone }: Origin): Lock {
   const file = path.join(library, isClone ? "." : "../..", "package-lock.json");
-  const { packages = {} } = fs.existsSync(file) ? readJson<{ packages?: Lock }>(file) : {};
+  const { packages = {} } = exists(file) ? readJson<{ packages?: Lock }>(file) : {};
   return Object.fromEntries(
     Object.entries(packages)
       .filter(

@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { exists } from "../../lib/contracts/existence";
 import { expandHome, readKey } from "../../client/ssh-keys/read-key";
 import { type AgentKey, isSameKey } from "../../client/ssh-keys/user-agents";
 import { shellWord } from "../../lib/contracts/shell-word";
@@ -29,7 +30,7 @@ export interface ProjectKey {
 export function keyFile(written: string, inAgents: readonly AgentKey[]): KeyFile {
   const named = path.resolve(expandHome(written));
   const key = readKey(named);
-  if (key === undefined) return { file: named, state: fs.existsSync(named) ? "no key" : "missing" };
+  if (key === undefined) return { file: named, state: exists(named) ? "no key" : "missing" };
   const { kind, path: file } = key;
   if (kind === "readable") return { file, state: fs.statSync(file).mode & 0o077 ? "exposed" : "ready" };
   const held = inAgents.find((one) => isSameKey(key, one));
@@ -76,7 +77,7 @@ export function projectKey({ file, state, held }: KeyFile, create: (word: string
       `the key must be a private key in PEM or OpenSSH form, or the public half of one in your ssh-agent, got ${JSON.stringify(name)}; name one with --key, usually a file in ~/.ssh`,
     );
   }
-  if (held !== undefined && !fs.existsSync(file)) {
+  if (held !== undefined && !exists(file)) {
     fs.mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
     fs.writeFileSync(file, `${held.line}\n`, { mode: 0o600 });
   }

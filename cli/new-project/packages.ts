@@ -2,6 +2,7 @@ import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { gzipSync } from "node:zlib";
+import { exists } from "../../lib/contracts/existence";
 import { tar } from "../../lib/machine/tar";
 import { addToCache, hashSources, takeCached } from "./package-cache";
 import { readJson } from "./json-file";
@@ -35,7 +36,7 @@ export const VENDOR = "vendor";
 /** Finds the library that belongs to these tools. */
 export function findOrigin(): Origin {
   const library = path.join(__dirname, "../..");
-  return { library, isClone: fs.existsSync(path.join(library, "lib/index.ts")) };
+  return { library, isClone: exists(path.join(library, "lib/index.ts")) };
 }
 
 /**

@@ -3,6 +3,7 @@ import * as fs from "node:fs";
 import { isIPv4 } from "node:net";
 import * as os from "node:os";
 import * as path from "node:path";
+import { pathOption, sshPath } from "../../client/cluster/ssh/ssh-path";
 import { proxyOption } from "../../client/cluster/ssh/ssh-args";
 import { agentSocket, keysIn } from "../../client/ssh-keys/user-agents";
 import { shellWord } from "../../lib/contracts/shell-word";
@@ -108,14 +109,16 @@ async function logIn(
   const agent = keys[0].held?.socket;
   const options = [
     ...["BatchMode=yes", "ConnectTimeout=4", "IdentitiesOnly=yes"],
-    ...(agent === undefined ? ["IdentityAgent=none"] : [`IdentityAgent="${agent}"`, "LogLevel=DEBUG1"]),
+    ...(agent === undefined
+      ? ["IdentityAgent=none"]
+      : [pathOption("IdentityAgent", agent), "LogLevel=DEBUG1"]),
     // ssh checks both files, and adds a new host to the first.
     ...["StrictHostKeyChecking=accept-new", "UserKnownHostsFile=/dev/null ~/.ssh/known_hosts"],
     ...(jump === undefined ? [] : [proxyOption(["-q", "-o", "BatchMode=yes", ...argumentsFor(jump)])]),
   ].flatMap((option) => ["-o", option]);
   using folder = fs.mkdtempDisposableSync(path.join(os.tmpdir(), "cdktf-mesos-keys-"));
   const files = keys.map(({ file, held }, index) => {
-    if (held === undefined) return file;
+    if (held === undefined) return sshPath(file);
     fs.writeFileSync(`${folder.path}/${index}.pub`, `${held.line}\n`);
     return `${folder.path}/${index}.pub`;
   });

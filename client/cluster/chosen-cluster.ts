@@ -1,6 +1,6 @@
-import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { program } from "commander";
+import { exists } from "../../lib/contracts/existence";
 import { environmentOf, PRODUCTION } from "../../lib/contracts/environment-format";
 import { projectEnvironments } from "../stacks/stack-files";
 import { synthesizeOnce, type SynthOptions } from "../stacks/current-stacks";
@@ -28,7 +28,7 @@ let provided: Promise<void> | undefined;
 export async function cluster(): Promise<DeployedCluster> {
   const project = process.cwd();
   const { key, ...choice } = program.opts<Choice>();
-  if (key !== undefined && ![key, `${key}.pub`].some(existsSync))
+  if (key !== undefined && ![key, `${key}.pub`].some(exists))
     throw new Error(
       `--key must be the file of a private key, got ${JSON.stringify(key)}, which does not exist`,
     );

@@ -1,6 +1,7 @@
 /** Finds a deployed cluster for commands that need only its state. They run the program only if the last synth does not lead there. */
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { parsed } from "../../lib/contracts/attempt";
 import { synthesizeOnce, wasEdited, whyUnusable } from "../stacks/current-stacks";
 import { environmentOfShell } from "../stacks/environments";
 import { hasStack, projectEnvironments, stackFolder, stackNamed } from "../stacks/stack-files";
@@ -12,7 +13,7 @@ import { scopeOn } from "./environment-scope";
 import { chooseCluster, hasCluster, ownOutputs, type StackOutputs } from "./outputs/cluster-outputs";
 import { defaultStack } from "./outputs/default-stack";
 import { isEnvironment } from "../../lib/contracts/environment-format";
-import { readJson } from "../../lib/contracts/text-file";
+import { textOrEmpty } from "../../lib/contracts/text-file";
 
 /** The options `--stack` and `--cluster`. */
 export interface ClusterChoice {
@@ -102,7 +103,8 @@ export function outputsInStateFiles(project: string): Map<string, StackOutputs> 
       const stack = /^terraform\.(.+)\.tfstate$/.exec(file)?.[1];
       if (stack === undefined) return [];
       // Terraform leaves an empty file when it moves a state to another backend.
-      const outputs = readJson<{ outputs?: StackOutputs }>(path.join(project, file))?.outputs ?? {};
+      const outputs =
+        parsed<{ outputs?: StackOutputs }>(textOrEmpty(path.join(project, file)))?.outputs ?? {};
       return hasCluster(outputs) ? [[stack, outputs] as const] : [];
     }),
   );

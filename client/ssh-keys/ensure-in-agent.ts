@@ -3,6 +3,7 @@ import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import * as fs from "node:fs";
+import { exists } from "../../lib/contracts/existence";
 import { shellWord } from "../../lib/contracts/shell-word";
 import { type Key, readKey } from "./read-key";
 import { findAgentKey, type AgentKey, isSameKey, keysIn } from "./user-agents";
@@ -42,7 +43,7 @@ export function notInAgentText(key: Key): string {
   if (file === undefined) {
     return `${problem}, and only its public half is on disk; unlock the agent that has it, and name its socket in SSH_AUTH_SOCK, or as IdentityAgent in ~/.ssh/config`;
   }
-  const start = fs.existsSync(process.env.SSH_AUTH_SOCK ?? "") ? "" : 'eval "$(ssh-agent)" && ';
+  const start = exists(process.env.SSH_AUTH_SOCK ?? "") ? "" : 'eval "$(ssh-agent)" && ';
   return `${problem}; run: ${start}ssh-add ${shellWord(file)}`;
 }
 

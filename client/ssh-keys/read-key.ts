@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
+import { exists } from "../../lib/contracts/existence";
 import { attempt } from "../../lib/contracts/attempt";
 import { readPrivateKey } from "./private-key";
 
@@ -37,7 +38,7 @@ export function expandHome(file: string): string {
  */
 export function readKey(file: string): Key | undefined {
   const named = expandHome(file);
-  const path = fs.existsSync(named) ? named : `${named}.pub`;
+  const path = exists(named) ? named : `${named}.pub`;
   const content = textOf(path);
   const packed = content.replace(/\s/g, "");
   // OpenSSH's form does not encrypt the public half

@@ -49,7 +49,7 @@ export function keysIn(socket: string | undefined): AgentKey[] {
 
 /** Whether an agent's key is that of a file. ssh-add names a key in PEM form after its file. */
 export function isSameKey({ known, path: file }: Key, { blob, comment }: AgentKey): boolean {
-  const real = (one: string) => (fs.existsSync(one) ? fs.realpathSync(one) : one);
+  const real = (one: string) => attempt(() => fs.realpathSync(one)) ?? one;
   return known?.includes(blob) ?? real(comment) === real(file);
 }
 

@@ -1,6 +1,8 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { readJson } from "../../lib/contracts/text-file";
+import { parsed } from "../../lib/contracts/attempt";
+import { exists, namesIn } from "../../lib/contracts/existence";
+import { textOrEmpty } from "../../lib/contracts/text-file";
 import type { Block, Template } from "./template";
 
 /** The place of a stack's states. */
@@ -48,10 +50,9 @@ export function localPaths(folder: string, { config }: Backend): Record<"path" |
 
 /** The state file in a renamed project, if a backend still has its former absolute path, as cdktf writes it by default. */
 export function movedState(project: string, { type, config: { path: old } }: Backend): string | undefined {
-  if (type !== "local" || typeof old !== "string" || !path.isAbsolute(old) || fs.existsSync(old))
-    return undefined;
+  if (type !== "local" || typeof old !== "string" || !path.isAbsolute(old) || exists(old)) return undefined;
   const file = path.resolve(project, path.basename(old));
-  return fs.existsSync(file) ? file : undefined;
+  return exists(file) ? file : undefined;
 }
 
 /** A value that is deeply equal for two stacks if they keep the state of a workspace in the same place. */
@@ -67,18 +68,18 @@ export function statePlace(folder: string, backend: Backend, workspace: string):
 /** The state files of a local backend that have any content, by workspace. */
 export function localStateFiles(folder: string, backend: Backend): Map<string, string> {
   const { path: file, workspace_dir: others } = localPaths(folder, backend);
-  const names = fs.existsSync(others) ? fs.readdirSync(others) : [];
+  const names = namesIn(others);
   const files = names.map((name) => [name, path.join(others, name, "terraform.tfstate")] as const);
   return new Map(
     [[DEFAULT_WORKSPACE, file] as const, ...files].filter(
-      ([, one]) => fs.existsSync(one) && fs.statSync(one).size > 0,
+      ([, one]) => fs.statSync(one, { throwIfNoEntry: false })?.size,
     ),
   );
 }
 
 /** Reads a state file; undefined if only Terraform can, as for an encrypted one. */
 export function readStateFile(file: string): State | undefined {
-  const state = readJson<State>(file);
+  const state = parsed<State>(textOrEmpty(file));
   return Array.isArray(state?.resources) ? state : undefined;
 }
 

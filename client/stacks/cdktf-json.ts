@@ -1,6 +1,7 @@
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
+import { exists } from "../../lib/contracts/existence";
 import { shellWord } from "../../lib/contracts/shell-word";
 
 /** The fields of a `cdktf.json` that are used here. */
@@ -19,7 +20,7 @@ const MAIN = "main.ts";
 
 /** Whether a folder has a program to synthesize. */
 export function isProject(directory: string): boolean {
-  return ["cdktf.json", MAIN].some((file) => existsSync(join(directory, file)));
+  return ["cdktf.json", MAIN].some((file) => exists(join(directory, file)));
 }
 
 /**
@@ -34,7 +35,7 @@ export function readCdktfJson(directory: string): CdktfJson {
       `${JSON.stringify(directory)} has neither cdktf.json nor ${MAIN}; go to the folder of your project`,
     );
   }
-  if (!existsSync(file)) return { app: `${bundledTsx()} ${MAIN}` };
+  if (!exists(file)) return { app: `${bundledTsx()} ${MAIN}` };
   const text = readFileSync(file, "utf8");
   // U+FEFF is a byte-order mark, and UTF-16 has zeros
   if (/^\uFEFF|\0/.test(text)) {
@@ -57,7 +58,7 @@ export function appCommand(directory: string): string | undefined {
 
 /** Looks where npx does. `require` would also find ours, through the NODE_PATH that pnpm sets. */
 function hasTsx(folder: string): boolean {
-  if (existsSync(join(folder, "node_modules/.bin/tsx"))) return true;
+  if (exists(join(folder, "node_modules/.bin/tsx"))) return true;
   return dirname(folder) !== folder && hasTsx(dirname(folder));
 }
 

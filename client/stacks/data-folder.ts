@@ -7,6 +7,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { exists } from "../../lib/contracts/existence";
 import { sha256 } from "../../lib/contracts/hash";
 import { textOrEmpty } from "../../lib/contracts/text-file";
 import { type Backend, backendOf } from "./backend";
@@ -27,7 +28,7 @@ export function dataFolder(folder: string): string {
   const real = fs.realpathSync(stack);
   const id = sha256(real).slice(0, 8);
   const own = path.join(named, OURS, `${path.basename(stack)}-${id}`);
-  return !fs.existsSync(own) && owns(real, named) ? named : own;
+  return !exists(own) && owns(real, named) ? named : own;
 }
 
 /** Environment variables with which Terraform uses that folder; none if it does so anyway. */
@@ -48,7 +49,7 @@ export function selectedWorkspace(folder: string, env = process.env): string | u
 /** Whether `terraform init` has run for a stack. */
 export function isInitialized(folder: string): boolean {
   const data = dataFolder(folder);
-  return fs.existsSync(data) && fs.readdirSync(data).some((name) => name !== OURS);
+  return exists(data) && fs.readdirSync(data).some((name) => name !== OURS);
 }
 
 /** The backend for which `init` has run with a data folder, without the options that are not set. */
@@ -65,7 +66,7 @@ function namedFolder(folder: string, env: NodeJS.ProcessEnv): string {
 /** Whether a shared data folder belongs to a stack. If it has no owner yet, this makes the stack its owner if it can be. */
 function owns(stack: string, shared: string): boolean {
   const file = path.join(shared, OURS, "owner");
-  if (!fs.existsSync(file) && mayOwn(stack, recordedBackend(shared))) {
+  if (!exists(file) && mayOwn(stack, recordedBackend(shared))) {
     fs.mkdirSync(path.dirname(file), { recursive: true });
     // appended, so that the first of two commands wins
     fs.appendFileSync(file, `${stack}\n`);

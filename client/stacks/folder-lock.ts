@@ -8,6 +8,8 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { program } from "commander";
+import { attempt } from "../../lib/contracts/attempt";
+import { exists } from "../../lib/contracts/existence";
 import { readJson } from "../../lib/contracts/text-file";
 import { progress } from "../terminal/print";
 import { startOf } from "../system/is-alive";
@@ -71,7 +73,7 @@ const used = new Set<string>();
 
 /** Keeps other commands from synthesizing into an output folder, until this process exits. */
 export function useFolder(output: string): void {
-  if (used.has(path.resolve(output)) || !fs.existsSync(output)) return;
+  if (used.has(path.resolve(output)) || !exists(output)) return;
   process.once("exit", lockFolder(output, "use"));
   used.add(path.resolve(output));
 }
@@ -96,7 +98,7 @@ function otherHolders(output: string): Holder[] {
   const files = fs.readdirSync(output).filter((name) => name.startsWith(PREFIX));
   return files.flatMap((name) => {
     // A file that is still being written does not count: its process has yet to look for others.
-    const holder = readJson<Holder>(path.join(output, name));
+    const holder = attempt(() => readJson<Holder>(path.join(output, name)));
     if (holder === undefined || holder.pid === process.pid) return [];
     if (holder.started !== undefined && startOf(holder.pid) === holder.started) return holder;
     fs.rmSync(path.join(output, name), { force: true });

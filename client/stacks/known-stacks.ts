@@ -4,6 +4,7 @@
  */
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { exists, namesIn } from "../../lib/contracts/existence";
 import { isStray } from "../../lib/contracts/stray-files";
 import { writeWhole } from "../system/write-whole";
 import { type Backend, backendOf, localStateFiles, movedState } from "./backend";
@@ -31,7 +32,7 @@ export function recordFile(project: string, name: string): string {
 
 /** Records the stacks of the last synth. */
 export function recordStacks(project: string): void {
-  if (!fs.existsSync(manifestFile(project))) return;
+  if (!exists(manifestFile(project))) return;
   try {
     for (const { name, dependencies } of readManifest(project)) record(project, name, dependencies);
   } catch {
@@ -42,7 +43,7 @@ export function recordStacks(project: string): void {
 /** All recorded stacks. */
 export function knownStacks(project: string): KnownStack[] {
   const folder = recordsFolder(project);
-  const files = fs.existsSync(folder) ? fs.readdirSync(folder) : [];
+  const files = namesIn(folder);
   return files
     .filter((file) => file.endsWith(".json") && !isStray(file))
     .map((file) => readSynthesized<KnownStack>(path.join(folder, file)));
@@ -76,7 +77,7 @@ export function followMovedStates(project: string, current: readonly string[]): 
 
 /** Changes a file of JSON, if it exists and has this value. */
 function replaceValue(file: string, old: unknown, now: string): void {
-  if (!fs.existsSync(file)) return;
+  if (!exists(file)) return;
   const content: unknown = JSON.parse(fs.readFileSync(file, "utf8") || "{}");
   const text = JSON.stringify(content, (_, value: unknown) => (value === old ? now : value));
   if (text !== JSON.stringify(content)) fs.writeFileSync(file, text);
@@ -88,7 +89,7 @@ export function setOtherStacksAside(project: string, current: readonly string[])
     const folder = stackFolder(project, name);
     fs.rmSync(path.join(folder, SET_ASIDE), { force: true });
     if (current.includes(name)) continue;
-    if (!fs.existsSync(recordFile(project, name))) record(project, name, []);
+    if (!exists(recordFile(project, name))) record(project, name, []);
     const { backend } = readSynthesized<KnownStack>(recordFile(project, name));
     setAside(folder);
     if (backend.type === "local" && localStateFiles(folder, backend).size === 0) forgetStack(project, name);
@@ -97,7 +98,7 @@ export function setOtherStacksAside(project: string, current: readonly string[])
 
 /** Whether the folder of a stack that has left the program still has its files. */
 export function hasFiles(folder: string): boolean {
-  return [STACK_FILE, SET_ASIDE].some((file) => fs.existsSync(path.join(folder, file)));
+  return [STACK_FILE, SET_ASIDE].some((file) => exists(path.join(folder, file)));
 }
 
 /** Makes such a stack visible to Terraform again. */
@@ -113,8 +114,7 @@ export function setAside(folder: string): void {
 /** Removes the record and the folder of a stack. A folder with the states of workspaces, or with an unsaved one, keeps these. */
 export function forgetStack(project: string, name: string): void {
   const folder = stackFolder(project, name);
-  const hasState =
-    fs.existsSync(folder) && fs.readdirSync(folder).some((entry) => entry.includes(".tfstate"));
+  const hasState = exists(folder) && fs.readdirSync(folder).some((entry) => entry.includes(".tfstate"));
   const removed = hasState ? [STACK_FILE, SET_ASIDE].map((file) => path.join(folder, file)) : [folder];
   for (const one of [...removed, recordFile(project, name)]) fs.rmSync(one, { recursive: true, force: true });
 }
@@ -131,5 +131,5 @@ function recordsFolder(project: string): string {
 }
 
 function renameIn(folder: string, from: string, to: string): void {
-  if (fs.existsSync(path.join(folder, from))) fs.renameSync(path.join(folder, from), path.join(folder, to));
+  if (exists(path.join(folder, from))) fs.renameSync(path.join(folder, from), path.join(folder, to));
 }

@@ -1,5 +1,6 @@
 import * as path from "node:path";
-import { readJson } from "../../lib/contracts/text-file";
+import { parsed } from "../../lib/contracts/attempt";
+import { textOrEmpty } from "../../lib/contracts/text-file";
 import { selectedWorkspace } from "./data-folder";
 import { readStack } from "./stack-files";
 
@@ -11,5 +12,5 @@ import { readStack } from "./stack-files";
 export function outputsInLocalState(folder: string, env = process.env): object | undefined {
   const file = readStack(folder).terraform?.backend?.local?.path;
   if (typeof file !== "string" || selectedWorkspace(folder, env) !== undefined) return undefined;
-  return readJson<{ outputs?: object }>(path.resolve(folder, file))?.outputs;
+  return parsed<{ outputs?: object }>(textOrEmpty(path.resolve(folder, file)))?.outputs;
 }

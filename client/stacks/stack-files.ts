@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { exists, namesIn } from "../../lib/contracts/existence";
 import { attempt } from "../../lib/contracts/attempt";
 import {
   ENVIRONMENT_VARIABLE,
@@ -22,9 +23,7 @@ export const STACK_FILE = "cdk.tf.json";
  * @throws Error if the `cdktf.json` cannot be read
  */
 export function outputFolder(project: string): string {
-  const { output = "cdktf.out" } = fs.existsSync(path.join(project, "cdktf.json"))
-    ? readCdktfJson(project)
-    : {};
+  const { output = "cdktf.out" } = exists(path.join(project, "cdktf.json")) ? readCdktfJson(project) : {};
   return path.isAbsolute(output) ? output : path.join(project, output);
 }
 
@@ -36,7 +35,7 @@ export function stackFolder(project: string, stack: string): string {
 /** Names of the stacks that were synthesized last for this command's environment, in alphabetical order. */
 export function stackNames(project: string): string[] {
   const folder = path.join(outputFolder(project), "stacks");
-  return ofChosenEnvironment(folder, namesIn(folder));
+  return ofChosenEnvironment(folder, stacksIn(folder));
 }
 
 /** The environments that the synth of those stacks has recorded; undefined if the program has none. */
@@ -62,14 +61,13 @@ export function stackNamed(project: string, name: string): string {
   return projectEnvironments(project)?.production ?? name;
 }
 
-function namesIn(folder: string): string[] {
-  if (!fs.existsSync(folder)) return [];
-  return fs.readdirSync(folder).filter((name) => hasStack(path.join(folder, name)));
+function stacksIn(folder: string): string[] {
+  return namesIn(folder).filter((name) => hasStack(path.join(folder, name)));
 }
 
 /** Whether a folder contains a synthesized stack. */
 export function hasStack(folder: string): boolean {
-  return fs.existsSync(path.join(folder, STACK_FILE));
+  return exists(path.join(folder, STACK_FILE));
 }
 
 /**
@@ -107,7 +105,7 @@ export function readSynthesized<T>(file: string): T {
 export function readStacksAround(folder: string): Map<string, Template> {
   if (!hasStack(folder)) return new Map();
   const all = path.dirname(folder);
-  return new Map(namesIn(all).map((name) => [name, readStack(path.join(all, name))]));
+  return new Map(stacksIn(all).map((name) => [name, readStack(path.join(all, name))]));
 }
 
 /** Writes changed stacks back. Each file is replaced atomically, because another Terraform may be reading it. */

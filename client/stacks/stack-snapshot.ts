@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { exists } from "../../lib/contracts/existence";
 import { hasStack, readStack } from "./stack-files";
 
 /**
@@ -24,7 +25,7 @@ export function watchStack(folder: string): () => void {
 }
 
 function filesIn(folder: string): string[] {
-  if (!fs.existsSync(folder)) return [];
+  if (!exists(folder)) return [];
   return fs.readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
     const file = path.join(folder, entry.name);
     return entry.isDirectory() ? filesIn(file) : file;

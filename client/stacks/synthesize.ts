@@ -1,6 +1,7 @@
 import { exec, spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { exists } from "../../lib/contracts/existence";
 import { appCommand, readCdktfJson } from "./cdktf-json";
 import { lockFolder, useFolder } from "./folder-lock";
 import { followMovedStates, recordStacks, setOtherStacksAside } from "./known-stacks";
@@ -113,7 +114,7 @@ export function environmentOfApp(project: string, environment: NodeJS.ProcessEnv
     CDKTF_CONTINUE_SYNTH_ON_ERROR_ANNOTATIONS: "true",
     CDKTF_CONTEXT_JSON: JSON.stringify({
       // relative paths of assets begin there
-      ...(!fs.existsSync(file) && { cdktfJsonPath: file }),
+      ...(!exists(file) && { cdktfJsonPath: file }),
       ...(context ?? (JSON.parse(environment.CDKTF_CONTEXT_JSON || "{}") as object)),
       cdktfRelativeModules: terraformModules.filter(isRelative),
     }),

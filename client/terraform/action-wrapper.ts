@@ -13,6 +13,8 @@
  */
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { attempt } from "../../lib/contracts/attempt";
+import { exists } from "../../lib/contracts/existence";
 import { isProgram, pathFolders } from "../system/programs";
 
 /** The real program, if this name or path leads to the wrapper of such an action; otherwise the same name or path. */
@@ -23,7 +25,6 @@ export function withoutActionWrapper(program: string): string {
   const found = files.find(isProgram);
   if (found === undefined) return program;
   const real = `${fs.realpathSync(found)}-bin`;
-  const isOfAction = (folder: string) =>
-    fs.existsSync(folder) && fs.realpathSync(folder) === path.dirname(real);
-  return folders.some(isOfAction) && fs.existsSync(real) ? real : program;
+  const isOfAction = (folder: string) => attempt(() => fs.realpathSync(folder)) === path.dirname(real);
+  return folders.some(isOfAction) && exists(real) ? real : program;
 }

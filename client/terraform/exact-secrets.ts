@@ -1,16 +1,30 @@
 /** Terraform normalizes Unicode in every value that it reads. This lets a secret with decomposed letters reach its task unchanged. */
+import { sha256 } from "../../lib/contracts/hash";
 import { EXACT_SECRETS, exactSecret } from "../../lib/contracts/terraform-names";
 import type { Template } from "../stacks/template";
 import { givenValues } from "./variables";
+
+/** For all such values together. In base64, they fit into the 128 KiB that Linux allows for a variable. */
+const MOST_BYTES = 90_000;
 
 /**
  * The environment variable with the original of each value that Terraform would change; empty if there is none.
  *
  * @param args of Terraform, with those that set variables
+ * @throws Error if those values are too large
  */
 export function exactSecrets(args: readonly string[], env: NodeJS.ProcessEnv): Record<string, string> {
-  const base64 = (text: string) => Buffer.from(text).toString("base64");
-  const pairs = decomposed(args, env).map(([, value]) => [base64(value.normalize("NFC")), base64(value)]);
+  const values = new Map(decomposed(args, env));
+  const bytes = Buffer.byteLength([...values.values()].join(""));
+  if (bytes > MOST_BYTES)
+    throw new Error(
+      `the variables with decomposed letters (${[...values.keys()].join(", ")}) must have at most ${MOST_BYTES} bytes together, got ${bytes}; ` +
+        "write them in Unicode's composed form (NFC), or encode them in base64",
+    );
+  const pairs = [...values.values()].map((value) => [
+    sha256(value.normalize("NFC")),
+    Buffer.from(value).toString("base64"),
+  ]);
   return pairs.length === 0 ? {} : { [`TF_VAR_${EXACT_SECRETS}`]: JSON.stringify(Object.fromEntries(pairs)) };
 }
 

@@ -1,6 +1,7 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { exists } from "../../lib/contracts/existence";
 import { BUILDS_VARIABLE } from "../../lib/contracts/deploy-provisioners";
 import { EVENTS_VARIABLE } from "../../machines/protocol/provisioner-events";
 import { ownPrompt } from "../ssh-keys/ensure-in-agent";
@@ -90,7 +91,7 @@ export class StackRunner {
     const folder = stackFolder(project, name);
     if (!hasStack(folder)) throw new Error(`there is no stack ${JSON.stringify(name)} in ${project}`);
     const unsaved = path.join(folder, "errored.tfstate");
-    if (fs.existsSync(unsaved)) {
+    if (exists(unsaved)) {
       throw new Error(
         `the last deploy could not save its Terraform state, which is now only in ${path.relative(process.cwd(), unsaved)}; ` +
           `save it, and then delete that file: ${terraformIn(folder)} state push errored.tfstate`,

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { isatty } from "node:tty";
+import { exists } from "../../lib/contracts/existence";
 import { attempt } from "../../lib/contracts/attempt";
 import type { Prompt } from "../ssh-keys/ensure-in-agent";
 import { stacksInManifest } from "../stacks/manifest";
@@ -75,7 +76,7 @@ export async function supervise(
   }
   if (!stop.signal.aborted || !changes) return;
   tell(
-    fs.existsSync("errored.tfstate")
+    exists("errored.tfstate")
       ? `${stack}: Terraform could not save its state; run the same command again, which prints how to save it`
       : `${stack}: Terraform has stopped; to continue, run the same command again`,
   );

@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { exists } from "../../lib/contracts/existence";
 import { isStray } from "../../lib/contracts/stray-files";
 import { decodeText } from "../../lib/contracts/text-file";
 import type { Template } from "../stacks/template";
@@ -18,7 +19,7 @@ export interface VariableOptions {
  */
 export function checkVariables(options: VariableOptions, templates: readonly Template[]): void {
   for (const file of options.varFile ?? []) {
-    if (!fs.existsSync(file))
+    if (!exists(file))
       throw new Error(`--var-file must be a file, got ${JSON.stringify(file)}, which does not exist`);
   }
   const known = [...new Set(templates.flatMap(({ variable = {} }) => Object.keys(variable)))].sort();

@@ -1,5 +1,5 @@
 /** Loads plain CommonJS and TypeScript without tsx, and from a cache of compiled code. The commands use this file through a link. */
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { createRequire, Module } from "node:module";
 import { dirname, extname, join } from "node:path";
 import { CodeCache } from "./code-cache";
@@ -82,7 +82,7 @@ function requireFrom(parent: Module, id: string): unknown {
   const file = join(parent.path, id.endsWith(extension) ? id : `${id}${extension}`);
   const known = ownRequire.cache[file];
   if (known) return known.exports;
-  if (!existsSync(file)) return parent.require(id);
+  if (!statSync(file, { throwIfNoEntry: false })) return parent.require(id);
   const module = (ownRequire.cache[file] = new Module(file, parent) as Loadable);
   try {
     module.load(file);

@@ -5,6 +5,7 @@ import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import { exists } from "./existence";
 
 /** Name of the list. */
 export const CHECKSUMS = "SHA256SUMS";
@@ -54,7 +55,7 @@ export function checksumsText(files: readonly SavedFile[]): string {
  */
 export function listedFiles(folder: string): SavedFile[] {
   const list = join(folder, CHECKSUMS);
-  if (!fs.existsSync(list)) throw new Error(`${CHECKSUMS} is missing`);
+  if (!exists(list)) throw new Error(`${CHECKSUMS} is missing`);
   // The list is ASCII. This drops the bytes that a byte order mark or UTF-16 adds.
   const bytes = fs.readFileSync(list).filter((byte) => byte > 0 && byte < 128);
   const lines = Buffer.from(bytes).toString().trimEnd().split(/\r?\n/);
@@ -68,7 +69,7 @@ export function listedFiles(folder: string): SavedFile[] {
 /** Describes the damage to a file; undefined if it has none. */
 export function damageOf(folder: string, file: SavedFile): string | undefined {
   const path = join(folder, storedName(file));
-  if (!fs.existsSync(path)) return `${storedName(file)} is missing`;
+  if (!exists(path)) return `${storedName(file)} is missing`;
   const sha256 = createHash("sha256").update(fs.readFileSync(path)).digest("hex");
   return sha256 === file.sha256 ? undefined : `${storedName(file)} differs from its checksum`;
 }

@@ -2,6 +2,7 @@
 import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { exists } from "./existence";
 
 const TIMEOUT_SEC = 120;
 
@@ -68,7 +69,7 @@ export function workTreeAround(path: string): string | undefined {
 
 /** The nearest folder with a `.git`, without asking git. An empty one is only a mount point or a leftover. */
 export function folderWithGit(path: string): string | undefined {
-  if (!fs.existsSync(`${path}/.`)) return folderWithGit(dirname(path));
+  if (!exists(`${path}/.`)) return folderWithGit(dirname(path));
   const ceilings = gitEnvironment().GIT_CEILING_DIRECTORIES?.split(":") ?? [];
   for (let folder = fs.realpathSync(path); ; folder = dirname(folder)) {
     const stats = fs.lstatSync(join(folder, ".git"), { throwIfNoEntry: false });

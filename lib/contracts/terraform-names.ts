@@ -34,12 +34,12 @@ export const SECRETS = "mesos_cluster_secrets";
 /** Variable with words `CLUSTER:CHECKSUM`. A record takes the last one of its cluster when it is created. */
 export const CHECKSUMS = "mesos_cluster_checksums";
 
-/** Variable with the original of each value that Terraform has normalized, by the normalized one. Both are in base64. */
+/** Variable with the original of each value that Terraform has normalized, in base64, by the SHA-256 of the normalized one. */
 export const EXACT_SECRETS = "mesos_exact_secrets";
 
 /** Expression for the original bytes of a secret, in base64. */
 export function exactSecret(expression: string): string {
-  return `lookup(var.${EXACT_SECRETS}, base64encode(${expression}), base64encode(${expression}))`;
+  return `lookup(var.${EXACT_SECRETS}, sha256(${expression}), base64encode(${expression}))`;
 }
 
 /** The comment `//` of an output that is only for scripts, so that a deploy does not print it. */

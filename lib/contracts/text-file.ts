@@ -1,5 +1,6 @@
-import { existsSync, readFileSync } from "node:fs";
-import { attempt } from "./attempt";
+import { readFileSync } from "node:fs";
+import { exists } from "./existence";
+import { attempt, parsed } from "./attempt";
 
 /** The text of a file that Windows may have saved with a byte-order mark, or in UTF-16. If `fatal`, other encodings throw. */
 export function decodeText(bytes: Buffer, fatal = false): string {
@@ -20,12 +21,23 @@ export function readText(file: string | number): string {
   throw new Error("the text must be UTF-8, got another encoding; save it again as UTF-8");
 }
 
-/** The text of a file in UTF-8; empty if it is missing. */
+/**
+ * The text of a file in UTF-8; empty if it is missing.
+ *
+ * @throws Error if it cannot be read
+ */
 export function textOrEmpty(file: string): string {
-  return existsSync(file) ? readFileSync(file, "utf8") : "";
+  return exists(file) ? readFileSync(file, "utf8") : "";
 }
 
-/** The value in a file; undefined if that cannot be read, or is no JSON. */
+/**
+ * The value in a file; undefined if that is missing or empty.
+ *
+ * @throws Error if it cannot be read, or is no JSON. The parser's message would quote the text, which may have secrets
+ */
 export function readJson<T>(file: string): T | undefined {
-  return attempt(() => JSON.parse(readFileSync(file, "utf8")) as T);
+  const text = textOrEmpty(file);
+  const value = parsed<T>(text);
+  if (value !== undefined || text.trim() === "") return value;
+  throw new Error(`${JSON.stringify(file)} must be JSON, but is damaged; restore it, or delete it`);
 }

@@ -1,7 +1,8 @@
 /** The description of an upload that a synth writes, and that the program in `machines/agent/uploads` reads at both ends. */
 
-import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { readFileSync, realpathSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { exists } from "./existence";
 import { sha256 } from "./hash";
 
 /** The state of a path: `folder`, `link:TARGET`, `file:SIZE:SHA256`, or `program:SIZE:SHA256` for an executable file. */
@@ -73,7 +74,7 @@ export function readManifest(folder: string): UploadManifest {
   const { relativeSource, ...manifest } = JSON.parse(text) as UploadManifest;
   const source = resolve(realpathSync(folder), relativeSource ?? manifest.source);
   // A source outside of the checkout has not moved with it.
-  return existsSync(source) ? { ...manifest, source } : manifest;
+  return exists(source) ? { ...manifest, source } : manifest;
 }
 
 /** The folder above a path; empty at the top. */

@@ -7,7 +7,8 @@ import {
   Token,
 } from "cdktf";
 import { Construct, type IConstruct } from "constructs";
-import { readJson } from "../contracts/text-file";
+import { parsed } from "../contracts/attempt";
+import { textOrEmpty } from "../contracts/text-file";
 import type { OfRelease, OnMasters } from "../contracts/deploy-provisioners";
 import { asWord } from "../contracts/manifest-format";
 import type { Owner } from "../contracts/owner";
@@ -65,7 +66,9 @@ export class Teardown extends Construct {
   /** Those of them that are jobs. */
   public readonly jobs = new Set<string>();
   private readonly reach: readonly ITerraformDependable[];
-  private readonly project = asWord(readJson<{ projectId?: string }>("cdktf.json")?.projectId || "-");
+  private readonly project = asWord(
+    parsed<{ projectId?: string }>(textOrEmpty("cdktf.json"))?.projectId || "-",
+  );
   private readonly stack = asWord(TerraformStack.of(this).node.id);
   private readonly masters: OnMasters;
   private launcher?: TerraformData;

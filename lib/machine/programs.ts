@@ -1,6 +1,7 @@
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
+import { exists } from "../contracts/existence";
 
 const MACHINES = join(__dirname, "../../machines");
 
@@ -11,7 +12,7 @@ let built: string | undefined;
 
 /** The folder with the bundles of our programs. The published package has them; a clone builds them when needed. */
 export function bundlesFolder(): string {
-  if (!existsSync(BUNDLER)) return join(MACHINES, "bundles");
+  if (!exists(BUNDLER)) return join(MACHINES, "bundles");
   return (built ??= (createRequire(__filename)(BUNDLER) as { builtFolder(): string }).builtFolder());
 }
 

@@ -1,7 +1,8 @@
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Aspects, type IAspect, TerraformProvider, TerraformStack } from "cdktf";
 import type { IConstruct } from "constructs";
+import { exists } from "../contracts/existence";
 import { stackOverride } from "./stack-overrides";
 import { writableStackFolder } from "./synth-output";
 
@@ -48,7 +49,7 @@ function hasOwnVersion(stack: TerraformStack): boolean {
 
 /** Removes an older version from the lock file, because `terraform init` would refuse it without `-upgrade`. */
 function forgetLocked(file: string): void {
-  if (!existsSync(file)) return;
+  if (!exists(file)) return;
   const text = readFileSync(file, "utf8");
   if (isFaulty(LOCKED.exec(text)?.[1])) writeFileSync(file, text.replace(LOCKED, ""));
 }

@@ -1,7 +1,8 @@
 /** Finds and reads the scripts of direnv, without running them. */
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, join } from "node:path";
+import { exists } from "../contracts/existence";
 import { attempt } from "../contracts/attempt";
 
 const ASSIGNMENT = /(?<=^|[\s;])(\w+)=((?:"(?:[^"\\]|\\.)*"|'[^']*'|\\.|[^\s;"'\\])*)/g;
@@ -17,7 +18,7 @@ export function isEnvrc(path: string): boolean {
 export function envrcFilesAbove(folder: string): string[] {
   if (folder === homedir() || folder === dirname(folder)) return [];
   const own = (attempt(() => readdirSync(folder)) ?? []).filter(isEnvrc).map((name) => join(folder, name));
-  return existsSync(join(folder, ".git")) ? own : [...own, ...envrcFilesAbove(dirname(folder))];
+  return exists(join(folder, ".git")) ? own : [...own, ...envrcFilesAbove(dirname(folder))];
 }
 
 /** Whether any branch of a script gives a variable this value. The output of a command is not known. */

@@ -1,7 +1,7 @@
-import { existsSync, readdirSync } from "node:fs";
 import { join, relative } from "node:path";
 import { App, type TerraformResource } from "cdktf";
 import type { IConstruct } from "constructs";
+import { exists, namesIn } from "../contracts/existence";
 import { shellWord } from "../contracts/shell-word";
 import { addCheck } from "./preserved-value";
 
@@ -22,8 +22,8 @@ const ERRORED_STATE = "errored.tfstate";
 export function refuseErroredState({ node: { root } }: IConstruct): void {
   if (!App.isApp(root)) return;
   const stacks = join(root.outdir, "stacks");
-  const names = existsSync(stacks) ? readdirSync(stacks) : [];
-  const folder = names.map((name) => join(stacks, name)).find((one) => existsSync(join(one, ERRORED_STATE)));
+  const names = namesIn(stacks);
+  const folder = names.map((name) => join(stacks, name)).find((one) => exists(join(one, ERRORED_STATE)));
   if (folder === undefined) return;
   const place = shellWord(relative(process.cwd(), folder));
   const terraform = `terraform -chdir=${place}`;

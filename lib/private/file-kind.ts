@@ -1,4 +1,5 @@
 import * as fs from "node:fs";
+import { attempt } from "../contracts/attempt";
 /** As in git, a file is only executable or not: other rights differ from one computer to the next. */
 export type FileKind = "file" | "program" | "link" | "folder";
 
@@ -10,9 +11,9 @@ export function kindOf(stats: fs.Stats): FileKind | undefined {
   return stats.mode & 0o100 ? "program" : "file";
 }
 
-/** The stats of a file or folder, following links; `undefined` if there is none. */
+/** The stats of a file or folder, following links. `undefined` may also mean that it cannot be reached, so only `exists` proves it missing. */
 export function statsOf(path: string): fs.Stats | undefined {
-  return fs.existsSync(path) ? fs.statSync(path) : undefined;
+  return attempt(() => fs.statSync(path, { throwIfNoEntry: false }));
 }
 
 /** Whether a path is that folder, or lies in it. */

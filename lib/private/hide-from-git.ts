@@ -1,7 +1,8 @@
-import { existsSync, mkdirSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import { resolve, sep } from "node:path";
 import { App } from "cdktf";
 import type { IConstruct } from "constructs";
+import { exists } from "../contracts/existence";
 import { ignoreInGit } from "../contracts/git-ignore";
 import { isUnitTest } from "./unit-test";
 
@@ -23,7 +24,7 @@ export function hideFromGit(scope: IConstruct): void {
   mkdirSync(outdir, { recursive: true });
   ignoreInGit(outdir, IN_OUTPUT);
   try {
-    if (isSynthOfProject && existsSync("cdktf.json")) ignoreInGit(project, IN_PROJECT);
+    if (isSynthOfProject && exists("cdktf.json")) ignoreInGit(project, IN_PROJECT);
   } catch (error) {
     // A read-only checkout can still be deployed, and gets no state.
     if (!["EACCES", "EPERM", "EROFS"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error;

@@ -1,8 +1,10 @@
 import { type IConstruct } from "constructs";
 import { App, TerraformStack } from "cdktf";
-import { existsSync, realpathSync, writeFileSync } from "node:fs";
+import { realpathSync, writeFileSync } from "node:fs";
 import { basename, dirname, isAbsolute, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { attempt } from "../contracts/attempt";
+import { exists } from "../contracts/existence";
 import { readJson } from "../contracts/text-file";
 import { dataFolder, localBackendOf } from "./local-state";
 import { writableStackFolder } from "./synth-output";
@@ -54,15 +56,15 @@ export function reconcileRecordedBackend(
 
 function read(file: string): Recorded | undefined {
   // without a record there is nothing to update, and Terraform reports a broken one
-  return readJson<Recorded>(file);
+  return attempt(() => readJson<Recorded>(file));
 }
 
 /** Whether two paths are the same state file. If the old one is missing, the folder of the project was probably renamed. */
 function isSameFile(folder: string, before: Backend["config"], after: Backend["config"]): boolean {
   const [recorded, current] = [String(before.path), resolve(folder, String(after.path))];
   const old = resolve(folder, recorded);
-  if (!existsSync(old)) return isAbsolute(recorded) && basename(old) === basename(current);
-  return existsSync(current) && realpathSync(old) === realpathSync(current);
+  if (!exists(old)) return isAbsolute(recorded) && basename(old) === basename(current);
+  return exists(current) && realpathSync(old) === realpathSync(current);
 }
 
 function isSameObject(before: Backend["config"], after: Backend["config"]): boolean {

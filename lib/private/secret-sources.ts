@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync, realpathSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import type { IConstruct } from "constructs";
+import { exists } from "../contracts/existence";
 import { attempt } from "../contracts/attempt";
 import { groupOf, PRODUCTION } from "../contracts/environment-format";
 import { PropertyError } from "../errors";
@@ -131,7 +132,7 @@ export class SecretSources {
     if (value === "" || this.environments === undefined) return undefined;
     const { chosen } = this.environments;
     const found = [...this.files].flatMap(([file, { group = this.own, kinds }]) => {
-      if (!kinds.has("variables") || !statsOf(file)?.isFile()) return [];
+      if (!kinds.has("variables") || !exists(file)) return [];
       const written = read(file, group === this.own ? chosen : group).get(name);
       return written === undefined ? [] : { file: basename(file), group, isSame: written === value };
     });
@@ -186,7 +187,8 @@ export class SecretSources {
 
   /** A file that the chosen environment reads is its own, whatever else its name suggests. */
   private set(path: string, kind: SourceKind, group: string | undefined): void {
-    if (statsOf(path)?.isFile() === false) return;
+    const stats = statsOf(path);
+    if (stats && !stats.isFile() && !stats.isFIFO()) return;
     for (const one of [path, inRealFolder(path), real(path)]) {
       const known = this.files.get(one);
       const isOwn = known?.group === this.own;

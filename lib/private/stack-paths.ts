@@ -1,8 +1,9 @@
 /** Paths that stay right when the project moves, as between the plan and the apply of a pipeline. */
-import { existsSync, realpathSync } from "node:fs";
+import { realpathSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { App, TerraformStack } from "cdktf";
 import type { IConstruct } from "constructs";
+import { attempt } from "../contracts/attempt";
 
 /** Folder in which Terraform runs for a construct's stack. */
 export function stackFolder(scope: IConstruct): string {
@@ -17,7 +18,5 @@ export function fromStackFolder(scope: IConstruct, file: string): string {
 /** Resolves the symbolic links in a path, of which the last folders may not exist yet. */
 export function realPath(path: string): string {
   const absolute = resolve(path);
-  return existsSync(absolute)
-    ? realpathSync(absolute)
-    : join(realPath(dirname(absolute)), basename(absolute));
+  return attempt(() => realpathSync(absolute)) ?? join(realPath(dirname(absolute)), basename(absolute));
 }

@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { exists } from "../../../lib/contracts/existence";
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { onEach } from "../../../client/cluster/ssh/run";
 import { carryFolders } from "../../../client/cluster/volumes/carry-folders";
@@ -9,11 +9,11 @@ import { answerRequests } from "../../support/fake-launcher";
 jest.mock("../../../client/cluster/launcher/sessions");
 jest.mock("node:fs", () => ({
   ...jest.requireActual<object>("node:fs"),
-  existsSync: jest.fn(),
   mkdirSync: jest.fn(),
   writeFileSync: jest.fn(),
 }));
 jest.mock("../../../client/cluster/ssh/run");
+jest.mock("../../../lib/contracts/existence");
 jest.mock("../../../client/cluster/volumes/volume-states");
 jest.mock("../../../client/cluster/volumes/volume-lock", () =>
   jest.requireActual("../../support/free-volumes"),
@@ -26,7 +26,7 @@ const volumes = ["users", "orders"].map((name) => ({ name, host: "192.0.2.7", se
 
 beforeEach(() => {
   answerRequests(() => undefined);
-  jest.mocked(existsSync).mockReturnValue(false);
+  jest.mocked(exists).mockReturnValue(false);
   jest.mocked(usersOf).mockResolvedValue(["db", "mailer"]);
 });
 

@@ -21,15 +21,23 @@ function declare(repository: string, device = 1): void {
   box.command("stat", `if [[ $3 == / ]]; then echo 1; else echo ${device}; fi`);
 }
 
+function loseMasters(): void {
+  answerRequests(() => {
+    throw new Error("no master could be queried");
+  });
+}
+
 beforeEach(() => {
   box = new Sandbox();
   box.write("backups/snapshots/4f2a", "");
   box.command("sudo", 'exec "$@"');
+  box.command("find", `shift; PATH=/usr/bin:/bin exec find ${box.path("backups")} "$@"`);
   jest.mocked(onHost).mockImplementation(async (_, host, command) => {
-    const { status } = spawnSync("sh", ["-c", command], {
+    const { status, stdout } = spawnSync("sh", ["-c", command], {
+      encoding: "utf8",
       env: { PATH: `${box.path("bin")}:${process.env.PATH}` },
     });
-    return { host, status: status ?? 1, stdout: "", stderr: "" };
+    return { host, status: status ?? 1, stdout, stderr: "" };
   });
 });
 afterEach(() => box.remove());
@@ -44,17 +52,21 @@ it("a machine whose root disk has backups is not replaced, even with --accept", 
   await refuseLostBackups(cluster, ["demo-agent-2"]);
 });
 
+it("finds the backups on the machine itself if no master answers", async () => {
+  declare(box.path("backups"));
+  loseMasters();
+  box.write(`backups/snapshots/${"4f".repeat(32)}`, "");
+
+  await expect(refuseLostBackups(cluster, [volume.machine])).rejects.toThrow(
+    `are in ${box.path("backups")} on`,
+  );
+});
+
 it.each([
   ["a bucket", () => declare("s3:s3.amazonaws.com/backups")],
   ["on another disk", () => declare(box.path("backups"), 2)],
   ["without backups", () => declare(box.path("empty"))],
-  [
-    "known only to a lost master",
-    () =>
-      answerRequests(() => {
-        throw new Error("no master could be queried");
-      }),
-  ],
+  ["unknown to the machine, while no master answers,", loseMasters],
 ])("a repository that is %s holds nothing up", async (_, prepare) => {
   prepare();
 

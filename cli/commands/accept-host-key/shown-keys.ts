@@ -2,6 +2,7 @@
 import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { pathOption } from "../../../client/cluster/ssh/ssh-path";
 import { explainedRefusal, WITHOUT_LOGIN } from "../../../client/cluster/ssh/changed-host-key";
 import { type HostKey, recordedKeys, recordsFolder } from "../../../client/cluster/ssh/records";
 import { sshArgs } from "../../../client/cluster/ssh/ssh-args";
@@ -37,7 +38,7 @@ export function* shownKeys(
   for (const kind of new Set([...KINDS.filter((one) => recorded.map(kindOf).includes(one)), ...KINDS])) {
     // ssh takes the first value of an option. The bastion's key is verified as always.
     const options = [
-      `UserKnownHostsFile="${file}"`,
+      pathOption("UserKnownHostsFile", file),
       "StrictHostKeyChecking=accept-new",
       `HostKeyAlgorithms=${ALGORITHMS[kind]}`,
       "LogLevel=INFO",

@@ -1,5 +1,5 @@
-import { existsSync } from "node:fs";
 import { Command, Option } from "commander";
+import { exists } from "../../../lib/contracts/existence";
 import {
   deployedProject,
   requireOwnMachines,
@@ -114,7 +114,7 @@ function provideUploads(
   { uploads = [] }: DeployedVolume,
   options: SynthOptions,
 ): void {
-  if (uploads.every((directory) => existsSync(directory))) return;
+  if (uploads.every((directory) => exists(directory))) return;
   try {
     synthesizeOnce(folder, options, "the stacks lack the files of the last deploy");
   } catch (error) {

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import { join } from "node:path";
+import { exists } from "../../../lib/contracts/existence";
 import {
   CHECKSUMS,
   checksumsText,
@@ -44,7 +45,7 @@ function earlierFiles(folder: string): SavedFile[] {
   if (fs.statSync(folder, { throwIfNoEntry: false })?.isFile())
     throw new Error(`cannot save to ${folder}, which is a file; name a folder`);
   try {
-    return fs.existsSync(join(folder, CHECKSUMS)) ? listedFiles(folder) : [];
+    return exists(join(folder, CHECKSUMS)) ? listedFiles(folder) : [];
   } catch (cause) {
     throw new Error(
       `cannot save to ${folder}: ${(cause as Error).message}; name another folder, or delete that file`,

@@ -1,4 +1,5 @@
 import * as fs from "node:fs";
+import { exists } from "../../../lib/contracts/existence";
 import { withProgress, runProgram } from "../../new-project/run-program";
 import { lockFolder } from "../../../client/stacks/folder-lock";
 import { outputFolder, stackNames } from "../../../client/stacks/stack-files";
@@ -61,6 +62,5 @@ async function install(work: Work, source: Source): Promise<void> {
     throw new Error(
       `the source must have version ${before} or newer, got ${version}; a cluster cannot go back`,
     );
-  if (!fs.existsSync(programOf(work)))
-    throw new Error("the source is older than this command; name a newer one");
+  if (!exists(programOf(work))) throw new Error("the source is older than this command; name a newer one");
 }

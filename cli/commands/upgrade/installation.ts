@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { exists } from "../../../lib/contracts/existence";
 import { readJson, type Versions } from "../../new-project/json-file";
 import { runProgram } from "../../new-project/run-program";
 import { readCdktfJson } from "../../../client/stacks/cdktf-json";
@@ -42,7 +43,7 @@ export async function findInstallation(folder: string, signal: AbortSignal): Pro
       path.join(one, name),
     ),
   );
-  const lock = locks.find((file) => fs.existsSync(file));
+  const lock = locks.find((file) => exists(file));
   if (lock?.endsWith("package-lock.json") === false)
     throw new Error(`${lock} belongs to another package manager than npm; ${byHand}`);
   // npm masks parts of a path that look like secrets, so only its depth is used
@@ -59,7 +60,7 @@ export async function findInstallation(folder: string, signal: AbortSignal): Pro
 export function packageFolder({ home, root, isClone }: Installation, name = PACKAGE): string {
   if (isClone) return home;
   const own = path.join(home, "node_modules", name);
-  return fs.existsSync(own) ? own : path.join(root, "node_modules", name);
+  return exists(own) ? own : path.join(root, "node_modules", name);
 }
 
 /** The project's own program `cdktf-mesos`. */
@@ -70,7 +71,7 @@ export function programOf(installation: Installation): string {
 /** The package.json of a folder; empty if it has none. */
 export function manifestIn(folder: string): Manifest {
   const file = path.join(folder, "package.json");
-  return fs.existsSync(file) ? readJson<Manifest>(file) : {};
+  return exists(file) ? readJson<Manifest>(file) : {};
 }
 
 function declaredIn(folder: string): Versions {

@@ -1,5 +1,5 @@
-import * as fs from "node:fs";
 import * as path from "node:path";
+import { exists } from "../../../lib/contracts/existence";
 import { gitEnvironment } from "../../../lib/contracts/git";
 import { runProgram } from "../../new-project/run-program";
 import { forGit, type Source } from "./source";
@@ -15,14 +15,14 @@ export async function mergeClone(work: Work, { kind, place }: Source): Promise<v
   // these are quick, and must also run after an interrupt
   const git = async (...args: string[]) =>
     (await runProgram(home, ["git", ...args], new AbortController().signal, gitEnvironment())).trim();
-  if (!fs.existsSync(path.join(home, ".git")))
+  if (!exists(path.join(home, ".git")))
     throw new Error(`${home} is a copy of the repository without .git, so nothing can be merged into it`);
-  if (kind === "tarball" || (kind === "folder" && !fs.existsSync(path.join(place, ".git"))))
+  if (kind === "tarball" || (kind === "folder" && !exists(path.join(place, ".git"))))
     throw new Error(
       `the source for a clone must be a git URL or another clone, got ${JSON.stringify(place)}`,
     );
   const mergeHead = path.resolve(home, await git("rev-parse", "--git-path", "MERGE_HEAD"));
-  if (fs.existsSync(mergeHead))
+  if (exists(mergeHead))
     throw new Error("the clone has an unfinished merge; commit it, or run git merge --abort");
 
   const remote = { upstream: [], folder: [place, "HEAD"], git: forGit(place) }[kind];
@@ -34,7 +34,7 @@ export async function mergeClone(work: Work, { kind, place }: Source): Promise<v
   );
   const before = await git("rev-parse", "HEAD");
   undo.add(async () => {
-    if (fs.existsSync(mergeHead)) await git("merge", "--abort");
+    if (exists(mergeHead)) await git("merge", "--abort");
     else if ((await git("rev-parse", "HEAD")) !== before) await git("reset", "--keep", before);
   });
   await git("merge", "--ff", "--no-edit", "--no-autostash", "--no-overwrite-ignore", newer).catch(

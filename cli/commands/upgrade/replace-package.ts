@@ -1,6 +1,7 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { exists } from "../../../lib/contracts/existence";
 import { VENDOR } from "../../new-project/packages";
 import { runProgram } from "../../new-project/run-program";
 import { manifestIn, npmInstall, PACKAGE, packageFolder, SECTIONS, type Work } from "./installation";
@@ -57,7 +58,7 @@ async function vendor({ home, undo }: Work, write: (folder: string) => Promise<u
 }
 
 function pack({ kind, place }: Source, folder: string, signal: AbortSignal): Promise<string> {
-  const has = (file: string) => kind === "folder" && fs.existsSync(path.join(place, file));
+  const has = (file: string) => kind === "folder" && exists(path.join(place, file));
   if (!has("lib/index.ts")) return runProgram(folder, ["npm", "pack", "--loglevel=error", place], signal);
   if (!has(PACK))
     throw new Error(`the clone ${place} is older than this command; run git pull && npm ci there`);

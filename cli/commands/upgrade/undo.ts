@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { exists } from "../../../lib/contracts/existence";
 import { succeeds } from "../../../lib/contracts/attempt";
 
 /** The folder in `node_modules` with its earlier content. npm, git and synths all ignore it there. */
@@ -18,14 +19,14 @@ export class Undo {
   public backUpFile(file: string): void {
     const folder = path.dirname(file);
     if (fs.mkdirSync(folder, { recursive: true }) !== undefined) this.add(() => fs.rmdirSync(folder));
-    const content = fs.existsSync(file) ? fs.readFileSync(file) : undefined;
+    const content = exists(file) ? fs.readFileSync(file) : undefined;
     this.add(() => (content === undefined ? remove(file) : fs.writeFileSync(file, content)));
   }
 
   /** Call this before npm changes the packages of a project. */
   public backUpPackages(project: string): void {
     const modules = path.join(project, "node_modules");
-    if (!fs.existsSync(modules)) return this.add(() => remove(modules));
+    if (!exists(modules)) return this.add(() => remove(modules));
     const copy = path.join(modules, BACKUP_FOLDER);
     // an upgrade that was killed has left it
     remove(copy);

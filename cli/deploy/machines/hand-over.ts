@@ -2,6 +2,7 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { exists } from "../../../lib/contracts/existence";
 import { writeWhole } from "../../../client/system/write-whole";
 import { HAND_OVER_FOLDER, type HandOver } from "../../../machines/protocol/hand-over-format";
 import { SAVED_RECORDS_MS, savedRecordsFile } from "../../../lib/contracts/saved-records";
@@ -124,7 +125,7 @@ function hasNewMasters(cluster: DeployedCluster, { masters }: Saved): boolean {
 }
 
 function readSaved(file: string): Saved | undefined {
-  const saved = fs.existsSync(file) ? (JSON.parse(fs.readFileSync(file, "utf8")) as Saved) : undefined;
+  const saved = exists(file) ? (JSON.parse(fs.readFileSync(file, "utf8")) as Saved) : undefined;
   return saved !== undefined && Date.now() - saved.savedAt < SAVED_RECORDS_MS ? saved : undefined;
 }
 

@@ -2,6 +2,7 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { exists } from "../../../lib/contracts/existence";
 import { clusterOf } from "../../../client/cluster/deployed-cluster";
 import { scopeOn } from "../../../client/cluster/environment-scope";
 import { queryDigests } from "../../../client/cluster/image-versions";
@@ -109,8 +110,7 @@ export class Promotion {
     for (const [tag, { image, digest, isMissing }] of this.images) {
       if (isMissing) this.folder ??= fs.mkdtempSync(path.join(os.tmpdir(), "cdktf-mesos-images-"));
       const folder = isMissing ? path.join(this.folder as string, tag) : undefined;
-      if (folder !== undefined && !fs.existsSync(folder))
-        await downloadImage(this.source.cluster, image, folder);
+      if (folder !== undefined && !exists(folder)) await downloadImage(this.source.cluster, image, folder);
       promoted[tag] = { digest, folder };
     }
     process.env[PROMOTED_VARIABLE] = JSON.stringify(promoted);

@@ -1,5 +1,5 @@
-import { existsSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
+import { exists } from "../../../lib/contracts/existence";
 import { hasStack, readStack, readSynthesized } from "../../../client/stacks/stack-files";
 import type { Template } from "../../../client/stacks/template";
 
@@ -27,7 +27,7 @@ interface Manifest {
  */
 export function readStacks(folder: string, names: readonly string[]): Stack[] {
   const file = join(folder, "manifest.json");
-  if (!existsSync(file))
+  if (!exists(file))
     throw new Error(
       `there are no synthesized stacks in ${folder}; run this command in your project's folder, without --skip-synth`,
     );
@@ -54,7 +54,7 @@ export function readStacks(folder: string, names: readonly string[]): Stack[] {
 export function stacksBeside(folder: string): { readonly own: string; readonly all: Stack[] } {
   const [own, output] = [basename(resolve(folder)), resolve(folder, "../..")];
   const file = join(output, "manifest.json");
-  const { stacks = {} } = existsSync(file) ? readSynthesized<Partial<Manifest>>(file) : {};
+  const { stacks = {} } = exists(file) ? readSynthesized<Partial<Manifest>>(file) : {};
   const folderOf = (name: string) => resolve(output, stacks[name]?.synthesizedStackPath ?? "", "..");
   const present = Object.keys(stacks).filter((name) => hasStack(folderOf(name)));
   if (present.includes(own) && folderOf(own) === resolve(folder))

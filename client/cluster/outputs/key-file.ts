@@ -1,5 +1,5 @@
-import { existsSync } from "node:fs";
 import { resolve } from "node:path";
+import { exists } from "../../../lib/contracts/existence";
 import { expandHome } from "../../ssh-keys/read-key";
 import { readStackOrNothing } from "../../stacks/stack-files";
 import { SIMULATED_VARIABLE } from "../../terraform/aws-environment";
@@ -28,5 +28,5 @@ export function keyFileOf(cluster: ClusterOutput, folder: string): string {
   ];
   const absolute = (path: string) => resolve(folder, expandHome(path));
   const files = paths.flatMap((path) => (typeof path === "string" && path !== "" ? absolute(path) : []));
-  return files.find(existsSync) ?? files.find((file) => existsSync(`${file}.pub`)) ?? cluster.key_file;
+  return files.find(exists) ?? files.find((file) => exists(`${file}.pub`)) ?? cluster.key_file;
 }

@@ -1,5 +1,5 @@
-import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { exists } from "../../../lib/contracts/existence";
 import { MASTER_VARIABLE } from "../../../lib/contracts/state-copy-format";
 import { BACKEND_RECORD, dataFolder, selectedWorkspace } from "../../stacks/data-folder";
 import { hasStack, projectEnvironments, readStack, stackFolder, stackNames } from "../../stacks/stack-files";
@@ -53,7 +53,7 @@ function fixFor(
   const others = [...stackNames(project), ...names].filter((name) => name !== stack);
   if (configuration === undefined) {
     if (others.length > 0) return `set --stack to the stack with the cluster: ${others.join(", ")}`;
-    return existsSync(join(project, "cdktf.json"))
+    return exists(join(project, "cdktf.json"))
       ? 'the "app" of cdktf.json must declare a stack, and --skip-synth must not be set'
       : "go to the project's folder, which has a cdktf.json";
   }
@@ -82,13 +82,13 @@ function notSynthesized(project: string): string {
 /** Whether the stack in a folder keeps its state in a file, and that file is missing. */
 function lacksLocalState(folder: string, { terraform }: Template): boolean {
   const path = terraform?.backend?.local?.path;
-  return typeof path === "string" && !existsSync(resolve(folder, path));
+  return typeof path === "string" && !exists(resolve(folder, path));
 }
 
 /** Whether the state may be in a workspace or an earlier backend. Terraform's error in a folder without `init` is no sign of one. */
 function mayHaveOtherState(folder: string, { status }: FailedRead): boolean {
   if (status === 0) return selectedWorkspace(folder) !== undefined;
-  return existsSync(join(dataFolder(folder), BACKEND_RECORD));
+  return exists(join(dataFolder(folder), BACKEND_RECORD));
 }
 
 /** The line that names the error in what Terraform printed. */

@@ -1,6 +1,7 @@
 import { spawnSync, type SpawnSyncReturns } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { exists } from "../../../lib/contracts/existence";
 import { backendOf, localPaths } from "../../stacks/backend";
 import { BACKEND_RECORD, dataEnvironment, dataFolder, recordedBackend } from "../../stacks/data-folder";
 import { outputsInLocalState } from "../../stacks/local-state";
@@ -77,7 +78,7 @@ function isEmptyLocalState(folder: string, { status, stdout }: SpawnSyncReturns<
  */
 function readWithoutProviders(folder: string): SpawnSyncReturns<string> | undefined {
   const record = path.join(dataFolder(folder), BACKEND_RECORD);
-  const place = hasStack(folder) && !fs.existsSync(record) ? placeOfState(folder) : undefined;
+  const place = hasStack(folder) && !exists(record) ? placeOfState(folder) : undefined;
   if (place === undefined) return undefined;
   const reader = path.join(folder, READER);
   fs.mkdirSync(reader, { recursive: true });
@@ -96,7 +97,7 @@ function placeOfState(folder: string): Template["terraform"] {
   if (backend?.local === undefined) return (backend ?? cloud) && { backend, cloud };
   const local = { type: "local", config: backend.local };
   const paths = localPaths(folder, local);
-  return Object.values(paths).some(fs.existsSync) ? { backend: { local: paths } } : undefined;
+  return Object.values(paths).some(exists) ? { backend: { local: paths } } : undefined;
 }
 
 function terraform(

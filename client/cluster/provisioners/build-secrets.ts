@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { attempt } from "../../../lib/contracts/attempt";
+import { readJson, textOrEmpty } from "../../../lib/contracts/text-file";
 import { type ListedSecret, SECRETS_LIST, secretFile } from "../../../lib/contracts/image-build";
 
 /** The fewest characters of a line and of a word of a secret that are hidden in the output. Shorter ones are everywhere. */
@@ -14,8 +14,8 @@ export class BuildSecrets {
 
   /** @param files folder of the build */
   constructor(private readonly files: string) {
-    const read = (name: string) => attempt(() => fs.readFileSync(`${files}/${name}`, "utf8"));
-    this.listed = JSON.parse(read(SECRETS_LIST) ?? "[]") as ListedSecret[];
+    const read = (name: string) => textOrEmpty(`${files}/${name}`);
+    this.listed = readJson<ListedSecret[]>(`${files}/${SECRETS_LIST}`) ?? [];
     const text = this.listed.map((_, index) => read(secretFile(index))).join("\n");
     const lines = text.split(/[\r\n]/).map((line) => line.trim());
     this.hidden = [

@@ -3,6 +3,7 @@ import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { exists } from "../../../lib/contracts/existence";
 import type { ProvisionerInputs } from "../../../lib/contracts/provisioner-inputs";
 import { expandHome, readKey } from "../../ssh-keys/read-key";
 import { findAgentKey } from "../../ssh-keys/user-agents";
@@ -32,7 +33,7 @@ export async function checkPrivateKey(input: ProvisionerInputs["check-private-ke
 }
 
 async function awaitFile(file: string): Promise<void> {
-  for (let waited = 0; waited < WAIT_SEC && !fs.existsSync(expandHome(file)); waited++) {
+  for (let waited = 0; waited < WAIT_SEC && !exists(expandHome(file)); waited++) {
     const half = readKey(file);
     if (half !== undefined && findAgentKey(half, [process.env.SSH_AUTH_SOCK])) return;
     if (waited === 0) progress(`waiting ${WAIT_SEC} seconds for the private key file ${file} to appear`);

@@ -2,6 +2,7 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { exists } from "../../../lib/contracts/existence";
 import type { EcrRepository } from "../../../lib/contracts/image-build";
 import { progress } from "../../terminal/print";
 import { loginEnvironment, runAws } from "../aws-cli";
@@ -38,7 +39,7 @@ export class Ecr {
     using login = fs.mkdtempDisposableSync(path.join(scratch, "login-"));
     const own = process.env.DOCKER_CONFIG || path.join(os.homedir(), ".docker");
     // Docker's configuration also says where its engine is, as with Docker Desktop.
-    const hasContexts = builder.kind === "docker" && fs.existsSync(`${own}/contexts`);
+    const hasContexts = builder.kind === "docker" && exists(`${own}/contexts`);
     if (hasContexts) fs.symlinkSync(`${own}/contexts`, `${login.path}/contexts`);
     const auths = { [image.replace(/\/.*/, "")]: { auth: authorizationData[0].authorizationToken } };
     const file = `${login.path}/config.json`;

@@ -1,7 +1,8 @@
 /** Gets the private keys of a provisioner into agents, or explains why one cannot be used. */
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { succeeds } from "../../../lib/contracts/attempt";
+import { exists } from "../../../lib/contracts/existence";
+import { succeeds, attempt } from "../../../lib/contracts/attempt";
 import { ensureInAgent, notInAgentText } from "../../ssh-keys/ensure-in-agent";
 import { expandHome, type Key, needsAgent, readKey, textOf } from "../../ssh-keys/read-key";
 import {
@@ -110,8 +111,9 @@ function problemOf(file: string): string {
 function fileProblem(file: string): string | undefined {
   const real = expandHome(file);
   const quoted = `'${real.replaceAll("'", "'\\''")}'`;
-  if (!fs.existsSync(real)) return "does not exist; put it back, or deploy once with its new path";
-  const found = fs.statSync(real);
+  if (!exists(real)) return "does not exist; put it back, or deploy once with its new path";
+  const found = attempt(() => fs.statSync(real));
+  if (found === undefined) return "is a link to nowhere, or in a folder that you may not enter";
   if (found.isDirectory()) return "is a directory; name the private key in it";
   if (!found.isFile())
     return `is a pipe or a device, which can be read only once; save the key: (umask 077; cat ${quoted} >~/.ssh/NAME)`;

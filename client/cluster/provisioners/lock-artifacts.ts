@@ -1,5 +1,6 @@
 /** Records the Mesos and Weave of a cluster's first master, so that all other machines get the same. */
-import { existsSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
+import { exists } from "../../../lib/contracts/existence";
 import type { ProvisionerInputs } from "../../../lib/contracts/provisioner-inputs";
 import { Inspector } from "../artifacts/inspector";
 import { makeLock } from "../artifacts/make-lock";
@@ -17,7 +18,7 @@ export async function lockArtifacts(input: ProvisionerInputs["lock-artifacts"]):
 
 /** @throws Error if a deploy in another checkout has ended after it wrote the lock, and before the state had it */
 export function requireLock({ file, maker }: ProvisionerInputs["require-lock"]): void {
-  if (existsSync(file)) return;
+  if (exists(file)) return;
   throw new Error(
     "a deploy was interrupted before it recorded the cluster's Mesos and Weave, and its file is not in this checkout; " +
       `deploy from that checkout again, or run this in the stack's folder: terraform apply -replace=${maker}`,

@@ -7,6 +7,7 @@ import { once } from "node:events";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { exists } from "../../../lib/contracts/existence";
 import { STATE_COPY_FILE, type StateCopySettings } from "../../../lib/contracts/state-copy-format";
 import type { DeclaredAccess } from "../../../lib/contracts/provisioner-access";
 import { provisionerEnvironment } from "../../../lib/contracts/provisioner-format";
@@ -90,7 +91,7 @@ export async function markCopy(input: ProvisionerInputs["mark-copy"]): Promise<v
 }
 
 function unmarkedApply(given: DeclaredAccess): Apply | undefined {
-  if (isGuarded() || !fs.existsSync(STATE_COPY_FILE)) return undefined;
+  if (isGuarded() || !exists(STATE_COPY_FILE)) return undefined;
   const settings = JSON.parse(fs.readFileSync(STATE_COPY_FILE, "utf8")) as StateCopySettings;
   const selected = () => textOf(path.join(process.env.TF_DATA_DIR || ".terraform", "environment")).trim();
   const workspace = process.env.TF_WORKSPACE || selected() || "default";
@@ -100,7 +101,7 @@ function unmarkedApply(given: DeclaredAccess): Apply | undefined {
       : path.resolve(settings.workspaces, workspace, "terraform.tfstate"),
   );
   // Without Terraform's lock, the state is elsewhere.
-  if (!fs.existsSync(notes.lockFile)) return undefined;
+  if (!exists(notes.lockFile)) return undefined;
   if (settings.isOnAws && notes.textOf(".synced") === "") return undefined;
   const { ID: token } = JSON.parse(fs.readFileSync(notes.lockFile, "utf8")) as { ID: string };
   const access = { ...given, machines: settings.masters ?? given.machines };

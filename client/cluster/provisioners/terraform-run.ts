@@ -3,6 +3,7 @@ import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { exists } from "../../../lib/contracts/existence";
 import { attempt, parsed } from "../../../lib/contracts/attempt";
 import { BUILDS_VARIABLE } from "../../../lib/contracts/deploy-provisioners";
 import { sha256 } from "../../../lib/contracts/hash";
@@ -76,7 +77,7 @@ export function runningTerraform(): string {
     ...(attempt(() => argumentsOf(pid).slice(0, 3)) ?? []),
   ];
   const own = candidates.find(
-    (one) => /^\/(?:.*\/)?(?:terraform|tofu)(?:-bin|[-_][\d.]+)?$/.test(one) && fs.existsSync(one),
+    (one) => /^\/(?:.*\/)?(?:terraform|tofu)(?:-bin|[-_][\d.]+)?$/.test(one) && exists(one),
   );
   return own ?? (process.env.TERRAFORM_BINARY_NAME || "terraform");
 }
@@ -111,16 +112,14 @@ function mayCreateNothing(): boolean {
 
 function argumentsOf(pid: number): string[] {
   const file = `/proc/${pid}/cmdline`;
-  return fs.existsSync(file)
+  return exists(file)
     ? fs.readFileSync(file, "utf8").split("\0")
     : outputOf("ps", "-o", "args=", "-p", `${pid}`).split(/\s/);
 }
 
 /** A saved plan is a zip file. */
 function isSavedPlan(arg: string): boolean {
-  return (
-    fs.existsSync(arg) && fs.statSync(arg).isFile() && fs.readFileSync(arg).toString("latin1", 0, 2) === "PK"
-  );
+  return exists(arg) && fs.statSync(arg).isFile() && fs.readFileSync(arg).toString("latin1", 0, 2) === "PK";
 }
 
 function outputOf(program: string, ...args: string[]): string {

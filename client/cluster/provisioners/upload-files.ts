@@ -1,7 +1,7 @@
 /** Connects the two ends of uploads into a volume. Each folder has a manifest, and the program that `machines/agent/uploads/request.ts` describes. */
 import { execFileSync, spawn } from "node:child_process";
-import * as fs from "node:fs";
 import { PassThrough, type Readable } from "node:stream";
+import { exists } from "../../../lib/contracts/existence";
 import type { MountedUploads } from "../../../lib/contracts/deploy-provisioners";
 import type { ProvisionerInputs } from "../../../lib/contracts/provisioner-inputs";
 import type { UploadCheck } from "../../../lib/contracts/upload-format";
@@ -16,7 +16,7 @@ export async function uploadFiles({ access, folders, run, verb }: Upload): Promi
   const agent = await connectOne(access, { checksHostKeys: true });
   for (const folder of folders) {
     const program = `${folder}/upload.cjs`;
-    if (!fs.existsSync(program))
+    if (!exists(program))
       throw new Error("another synth has changed the files to upload since this plan was made; deploy again");
     const receiver = execFileSync(process.execPath, [program, "command"], { encoding: "utf8" });
     const request = (what: string, parts = "") =>

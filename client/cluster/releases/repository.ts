@@ -1,6 +1,7 @@
 /** The commit of a work tree, and its relation to others. Each function throws if git cannot read the repository. */
 import * as fs from "node:fs";
 import { relative } from "node:path";
+import { exists } from "../../../lib/contracts/existence";
 import { askGit, git, ignoredAmong, trackedAt, workTreeAround } from "../../../lib/contracts/git";
 import {
   ANCESTOR_DIGITS,
@@ -34,7 +35,7 @@ export function shortLine(text: string): string {
 /** The top of the work tree that has a folder. A repository that ignores the folder says nothing about its files, so it does not count. */
 export function workTreeOf(folder: string): string | undefined {
   const top = workTreeAround(folder);
-  if (top === undefined || !fs.existsSync(folder)) return undefined;
+  if (top === undefined || !exists(folder)) return undefined;
   const path = relative(top, fs.realpathSync(folder));
   return path && ignoredAmong(top, [path]).length > 0 && trackedAt(top, path).length === 0 ? undefined : top;
 }

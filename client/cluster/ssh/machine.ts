@@ -2,6 +2,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { exists } from "../../../lib/contracts/existence";
 import { textOrEmpty } from "../../../lib/contracts/text-file";
 import { progress } from "../../terminal/print";
 import { isAlive } from "../../system/is-alive";
@@ -153,7 +154,7 @@ export class Machine {
         : slot
           ? await slot.connection(this.route)
           : commandConnection(this.route.machine);
-    if (shared === undefined || !fs.existsSync(shared.socket)) await this.awaitTimeSlots(1);
+    if (shared === undefined || !exists(shared.socket)) await this.awaitTimeSlots(1);
     // The messages of ssh go to a file, so they never mix with the errors of the command.
     const log = path.join(scratch, `ssh-${sessions++}.log`);
     const args = provisionerSshArgs(this.route, { agents, knownHosts, log, sharing: shared?.options });

@@ -4,6 +4,7 @@
  */
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { exists } from "../../../lib/contracts/existence";
 import { SLOT_MS } from "../../../machines/protocol/ssh-sessions";
 
 /** Printed by `QUERY_LIMIT`. */
@@ -28,7 +29,7 @@ export function noteLimit(records: string, name: string, isLimited: boolean): vo
  */
 export function reserveTimeSlots(records: string, name: string, count = 1): number {
   const slots = path.join(records, ".turns", name);
-  if (!fs.existsSync(slots)) return 0;
+  if (!exists(slots)) return 0;
   const now = Date.now();
   const present = Math.floor(now / SLOT_MS);
   for (const old of fs.readdirSync(slots)) {

@@ -7,6 +7,7 @@ import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { exists } from "../../../lib/contracts/existence";
 import { HOST_KEYS_FOLDER } from "../../../lib/contracts/file-paths";
 import { writeWhole } from "../../system/write-whole";
 import type { Login, Route } from "./login";
@@ -80,11 +81,17 @@ function inPlaceOf(keys: readonly HostKey[]): string {
 /** AWS gives the addresses of old machines to new ones. A record with a dot in front is a draft, for which any key will do. */
 function keysInKnownHosts({ address, port, record }: Login): HostKey[] {
   const file = path.join(os.homedir(), ".ssh/known_hosts");
-  if (isOnAws(record) || record.startsWith(".") || !fs.existsSync(file)) return [];
+  if (isOnAws(record) || record.startsWith(".") || !exists(file)) return [];
   const host = (port === "22" ? address : `[${address}]:${port}`).toLowerCase();
   // The names in the file may be hashed, or patterns.
-  const { stdout } = spawnSync("ssh-keygen", ["-F", host, "-f", file], { encoding: "utf8" });
-  return keysIn(stdout?.replace(/[ \t]+/g, " ") ?? "");
+  const { error, status, stdout, stderr } = spawnSync("ssh-keygen", ["-F", host, "-f", file], {
+    encoding: "utf8",
+  });
+  // 1 means that the file lacks the host.
+  if (status === 0 || status === 1) return keysIn(stdout.replace(/[ \t]+/g, " "));
+  throw new Error(
+    `cannot check the key of ${address} against ${file}: ${error?.message ?? stderr.trim()}; make the file readable, and install ssh-keygen`,
+  );
 }
 
 /** The keys of which a machine must show one. If there are none, its first key is trusted. */

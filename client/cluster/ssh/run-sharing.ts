@@ -6,6 +6,7 @@ import { spawn } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { exists } from "../../../lib/contracts/existence";
 import { succeeds } from "../../../lib/contracts/attempt";
 import { sha256 } from "../../../lib/contracts/hash";
 import { expandHome, textOf } from "../../ssh-keys/read-key";
@@ -44,8 +45,7 @@ export class ProvisionerSlot {
     const isNew = succeeds(() => fs.mkdirSync(folder, { mode: 0o700 }));
     if (!ownFile(folder)?.isDirectory()) return undefined;
     let slot = 0;
-    while (!tryLock(`${folder}/seat-${slot}`))
-      if (!fs.existsSync(`${folder}/seat-${slot++}`)) return undefined;
+    while (!tryLock(`${folder}/seat-${slot}`)) if (!exists(`${folder}/seat-${slot++}`)) return undefined;
     if (isNew) {
       // Terraform waits for every process that has its output open.
       spawn("bash", [CLOSE_LOGINS, folder, `${terraformPid}`], { cwd: "/", detached: true, stdio: "ignore" })
@@ -58,13 +58,13 @@ export class ProvisionerSlot {
   /** Does some work under a named lock that all provisioners of the run share. */
   public async withLock<T>(name: string, work: () => Promise<T>): Promise<T> {
     const lock = path.join(this.folder, `${name}.turn`);
-    while (fs.existsSync(this.folder) && !tryLock(lock)) await sleep(5 * POLL_MS);
+    while (exists(this.folder) && !tryLock(lock)) await sleep(5 * POLL_MS);
     return work().finally(() => unlock(lock));
   }
 
   /** The connection for a route. It waits while another provisioner opens it: many begin at once, and each would log in. */
   public async connection(route: Route): Promise<SharedConnection | undefined> {
-    if (!fs.existsSync(this.folder)) return undefined;
+    if (!exists(this.folder)) return undefined;
     const shared = this.group === 0 ? commandConnection(route.machine) : undefined;
     if (shared !== undefined) return shared;
     // The route has the name of the record, so a machine that replaces another at its address gets its own connection.
@@ -72,8 +72,8 @@ export class ProvisionerSlot {
     const socket = path.join(this.folder, `${hash}-${this.group}.socket`);
     const opener = `${socket}.opener`;
     // A session of this provisioner may stay open until the next one has ended.
-    if (!fs.existsSync(socket) && !tryLock(opener))
-      while (!fs.existsSync(socket) && isLockedByOther(opener)) await sleep(POLL_MS);
+    if (!exists(socket) && !tryLock(opener))
+      while (!exists(socket) && isLockedByOther(opener)) await sleep(POLL_MS);
     return { socket, options: [...OPENING, `ControlPath=${socket}`] };
   }
 }

@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
+import { exists } from "../../../lib/contracts/existence";
 import { NODE_ENV_PATH } from "../../../lib/contracts/file-paths";
 import { COMMAND } from "../../terminal/print";
 import { shellWord } from "../../../lib/contracts/shell-word";
@@ -78,10 +79,10 @@ export async function onHost(
     return resultOn(host, login, session) ?? attempt(tries + 1);
   };
   const socket = socketIn(first.login);
-  if (socket === undefined || fs.existsSync(socket)) return attempt();
+  if (socket === undefined || exists(socket)) return attempt();
   if (opening.has(socket)) {
     const until = Date.now() + LOGIN_MS;
-    while (Date.now() < until && opening.has(socket) && !fs.existsSync(socket)) await sleep(POLL_MS);
+    while (Date.now() < until && opening.has(socket) && !exists(socket)) await sleep(POLL_MS);
     return attempt();
   }
   opening.add(socket);

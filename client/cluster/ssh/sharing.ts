@@ -6,6 +6,7 @@ import { spawn, spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import type { Socket } from "node:net";
 import * as path from "node:path";
+import { exists } from "../../../lib/contracts/existence";
 import type { Login } from "./login";
 
 /**
@@ -50,7 +51,7 @@ let isEnabled = true;
 export function sharingOptions(login: Login, sharing: Sharing): { options: string[]; isOpen: boolean } {
   if (sharing === "own" || !isEnabled) return { options: UNSHARED, isOpen: false };
   const socket = sharing === "open" ? socketFor(login) : sockets.get(lineOf(login));
-  const isOpen = socket !== undefined && fs.existsSync(socket);
+  const isOpen = socket !== undefined && exists(socket);
   if (socket === undefined || (sharing === "join" && !isOpen)) return { options: UNSHARED, isOpen };
   return { options: [...(isOpen ? ["ControlMaster=no"] : OPENING), `ControlPath=${socket}`], isOpen };
 }

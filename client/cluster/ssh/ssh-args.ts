@@ -1,4 +1,5 @@
 import * as fs from "node:fs";
+import { sshPath, pathOption } from "./ssh-path";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import type { DeployedCluster, KeyAgent } from "../deployed-cluster";
 import { bastionLogin, type Login, machineLogin, type Route } from "./login";
@@ -73,7 +74,7 @@ export function sshArgs(cluster: DeployedCluster, host: string, sharing: Sharing
     const shared = sharingOptions(login, known.isStrict ? sharing : "own");
     if (!shared.isOpen) takeTimeSlot(recordsFolder(), login.record);
     const options = [...shared.options, ...COMMAND_OPTIONS, ...more];
-    return ["-i", agent?.identity ?? login.keyFile, ...loginArgs(login, agent, known, options)];
+    return ["-i", sshPath(agent?.identity ?? login.keyFile), ...loginArgs(login, agent, known, options)];
   };
   const machine = machineLogin(cluster, host);
   const bastion = cluster.bastion && bastionLogin(cluster, cluster.bastion);
@@ -101,7 +102,7 @@ export function provisionerSshArgs({ machine, bastion }: Route, settings: Provis
   const options = [
     ...sharing,
     ...PROVISIONER_OPTIONS,
-    `IdentityFile=${agent?.identity === undefined ? "none" : `"${agent.identity}"`}`,
+    agent?.identity === undefined ? "IdentityFile=none" : pathOption("IdentityFile", agent.identity),
     ...(knownHosts.isStrict ? [] : [`HostKeyAlgorithms=${TERRAFORM_KINDS}`]),
   ];
   if (bastion) {
@@ -144,14 +145,14 @@ function loginArgs(
     "BatchMode=yes",
     // ssh must offer only this key: a server may end the connection, or ban you, after a few wrong ones.
     `IdentitiesOnly=${agent === undefined || agent.identity !== undefined ? "yes" : "no"}`,
-    ...(agent === undefined ? [] : [`IdentityAgent="${agent.socket}"`]),
+    ...(agent === undefined ? [] : [pathOption("IdentityAgent", agent.socket)]),
     // a machine that loses power or reboots may not close its connections
     "ServerAliveInterval=15",
     "ServerAliveCountMax=4",
     "LogLevel=ERROR",
     "GlobalKnownHostsFile=/dev/null",
     `StrictHostKeyChecking=${isStrict ? "yes" : "accept-new"}`,
-    `UserKnownHostsFile="${file}"`,
+    pathOption("UserKnownHostsFile", file),
     `HostKeyAlias=${record}`,
     ...more,
   ];

@@ -1,6 +1,7 @@
 /** Finds the clusters in a synthesized project whose masters store states. Only on AWS does that need a state. */
 import * as path from "node:path";
-import { readJson } from "../../../lib/contracts/text-file";
+import { parsed } from "../../../lib/contracts/attempt";
+import { textOrEmpty } from "../../../lib/contracts/text-file";
 import { readStackOrNothing, stackFolder, stackNames } from "../../stacks/stack-files";
 import { clusterSummaries, type Template } from "../../stacks/template";
 import { variableArguments, type VariableOptions, variableValue } from "../../terraform/variables";
@@ -92,7 +93,7 @@ function loginOf(
   for (const part of ["masters", "ssh_user", "ssh_port", "key_file", "bastion"] as const) {
     if (!JSON.stringify(output[part] ?? "").includes("${")) continue;
     const { isLocal, file } = new LocalCopy(project, stack);
-    const outputs = (isLocal && readJson<{ outputs?: StackOutputs }>(file)?.outputs) || {};
+    const outputs = (isLocal && parsed<{ outputs?: StackOutputs }>(textOrEmpty(file))?.outputs) || {};
     const deployed = ownOutputs(outputs).find((one) => one.path === declared.path);
     if (deployed === undefined) return undefined;
     Object.assign(output, { [part]: deployed[part] });

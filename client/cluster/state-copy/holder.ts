@@ -2,6 +2,7 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import { program } from "commander";
+import { exists } from "../../../lib/contracts/existence";
 import { sha256 } from "../../../lib/contracts/hash";
 import { personIn } from "../releases/checkout";
 import { BRIEF } from "./keep-state";
@@ -9,7 +10,7 @@ import { BRIEF } from "./keep-state";
 /** The same only for processes that see each other. Jobs in containers may share their host name and their folder. */
 function place(): string {
   const [namespace, boot] = ["/proc/self/ns/pid", "/proc/sys/kernel/random/boot_id"];
-  const isLinux = [namespace, boot].every((file) => fs.existsSync(file));
+  const isLinux = [namespace, boot].every((file) => exists(file));
   const kernel = isLinux ? [fs.readlinkSync(namespace), fs.readFileSync(boot, "utf8")] : [];
   return sha256(JSON.stringify([os.hostname(), process.cwd(), kernel])).slice(0, 16);
 }

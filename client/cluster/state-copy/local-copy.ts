@@ -1,5 +1,5 @@
-import * as fs from "node:fs";
 import * as path from "node:path";
+import { exists } from "../../../lib/contracts/existence";
 import { backendOf, DEFAULT_WORKSPACE, localPaths } from "../../stacks/backend";
 import { selectedWorkspace } from "../../stacks/data-folder";
 import { readStackOrNothing, stackFolder } from "../../stacks/stack-files";
@@ -27,12 +27,12 @@ export class LocalCopy extends StateNotes {
 
   /** Whether Terraform is working on it, or was killed at that. */
   public get isBusy(): boolean {
-    return fs.existsSync(this.lockFile);
+    return exists(this.lockFile);
   }
 
   /** Whether an apply in this folder has outdated the copy. */
   public get isPending(): boolean {
-    return this.isLocal && fs.existsSync(`${this.file}.pending`);
+    return this.isLocal && exists(`${this.file}.pending`);
   }
 
   public read(): Local & { readonly text: string } {

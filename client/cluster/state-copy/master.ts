@@ -1,6 +1,7 @@
 /** Runs `keep-state` on one master. */
 import * as fs from "node:fs";
 import { gunzipSync } from "node:zlib";
+import { exists } from "../../../lib/contracts/existence";
 import { attempt } from "../../../lib/contracts/attempt";
 import { printable } from "../../terminal/text";
 import type { DeployedCluster } from "../deployed-cluster";
@@ -126,7 +127,7 @@ export class Master {
 
   /** Records the host key that it has shown, unless one is recorded. */
   public recordHostKey(): void {
-    if (this.isRecorded || !fs.existsSync(recordFile(this.draft))) return;
+    if (this.isRecorded || !exists(recordFile(this.draft))) return;
     const keys = fs.readFileSync(recordFile(this.draft), "utf8");
     fs.writeFileSync(
       recordFile(this.record),
@@ -157,7 +158,7 @@ export class Master {
   }
 
   private get isRecorded(): boolean {
-    return fs.existsSync(recordFile(this.record));
+    return exists(recordFile(this.record));
   }
 
   /** The record for a host that has none. It may still be booting, or be the successor of one that the deploy has yet to remove. */

@@ -7,6 +7,8 @@
  */
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { attempt } from "../../../lib/contracts/attempt";
+import { exists } from "../../../lib/contracts/existence";
 import { writeWhole } from "../../system/write-whole";
 import type { Copy, Local } from "./rules";
 
@@ -61,13 +63,13 @@ export class StateNotes {
 
   /** The text of the state, or of a file beside it; empty if that is missing. */
   public textOf(ending: string): string {
-    return fs.existsSync(this.file + ending) ? fs.readFileSync(this.file + ending, "utf8") : "";
+    return exists(this.file + ending) ? fs.readFileSync(this.file + ending, "utf8") : "";
   }
 }
 
 /** Writes a file that only its owner can read, atomically. */
 export function writePrivately(link: string, text: string): void {
-  writeWhole(fs.existsSync(link) ? fs.realpathSync(link) : link, text, { mode: 0o600, flush: true });
+  writeWhole(attempt(() => fs.realpathSync(link)) ?? link, text, { mode: 0o600, flush: true });
 }
 
 /** Writes a file in the project's folder of secrets, which Git ignores. */

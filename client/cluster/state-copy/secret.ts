@@ -1,9 +1,10 @@
 /** Fetches the cluster's secret into the file in which `generated-secret.ts` of the library looks for it. */
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { exists, namesIn } from "../../../lib/contracts/existence";
 import { SECRETS_FOLDER } from "../../../lib/contracts/file-paths";
-import { attempt } from "../../../lib/contracts/attempt";
-import { readJson, textOrEmpty } from "../../../lib/contracts/text-file";
+import { parsed } from "../../../lib/contracts/attempt";
+import { textOrEmpty } from "../../../lib/contracts/text-file";
 import { sha256 } from "../../../lib/contracts/hash";
 import { outputFolder } from "../../stacks/stack-files";
 import { progress } from "../../terminal/print";
@@ -43,8 +44,8 @@ export async function shareSecret(project: string, masters: readonly Master[]): 
   // On AWS, the id is that of the file in which the library saves the secret itself.
   const file = cluster.isOnAws ? generated : `${generated}.fetched`;
   const ofKey = sha256(textOrEmpty(login.privateKeyFile) + cluster.name);
-  if (cluster.isOnAws && fs.existsSync(file)) return;
-  const known = fs.existsSync(file)
+  if (cluster.isOnAws && exists(file)) return;
+  const known = exists(file)
     ? [textOrEmpty(file)]
     : [ofKey, textOrEmpty(generated), ...cluster.values()].flatMap((value) => [value, ...value.split(/\s+/)]);
   if (known.includes(secret)) return;
@@ -72,15 +73,13 @@ function ownSecrets(
   { name, home, values }: DeclaredCluster,
 ): (readonly [id: string, secret: string])[] {
   const folder = secretsFolder(project);
-  const saved = (fs.existsSync(folder) ? fs.readdirSync(folder) : []).flatMap((file) => {
+  const saved = namesIn(folder).flatMap((file) => {
     const [, cluster, id = ""] = /^(.+)-([0-9a-f]{8})$/.exec(file) ?? [];
-    return cluster === name
-      ? [[id, attempt(() => textOrEmpty(path.join(folder, file)))?.trim() ?? ""] as const]
-      : [];
+    return cluster === name ? [[id, textOrEmpty(path.join(folder, file)).trim()] as const] : [];
   });
-  const records = (readJson<StoredState>(new LocalCopy(project, home).file)?.resources ?? []).flatMap(
-    (one) => one.instances,
-  );
+  const records = (
+    parsed<StoredState>(textOrEmpty(new LocalCopy(project, home).file))?.resources ?? []
+  ).flatMap((one) => one.instances);
   const changed = (
     values()
       .join(" ")
@@ -100,7 +99,7 @@ function passwordHash(secret: string): string {
 /** Lets the next plans have another `clusterSecret`. */
 export function forgetPasswordHash(project: string, cluster: string): void {
   const folder = secretsFolder(project);
-  for (const name of fs.existsSync(folder) ? fs.readdirSync(folder) : [])
+  for (const name of namesIn(folder))
     if (/^(.+)-[0-9a-f]{8}\.hash$/.exec(name)?.[1] === cluster) fs.rmSync(path.join(folder, name));
 }
 

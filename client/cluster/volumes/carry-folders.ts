@@ -2,6 +2,7 @@ import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { pipeline } from "node:stream/promises";
+import { exists } from "../../../lib/contracts/existence";
 import { COMMAND, progress } from "../../terminal/print";
 import type { DeployedCluster } from "../deployed-cluster";
 import { relieve, reuse } from "../machines/relieve";
@@ -77,12 +78,12 @@ export async function carryFolders({ cluster, machines, acceptLoss, replace }: R
  * @param justFailed whether Terraform has only just failed. A machine that AWS is ending still answers for a moment, so the copies stay
  */
 export async function finishCarrying(cluster: DeployedCluster, justFailed = false): Promise<void> {
-  const begun = foldersOnAws(cluster).filter((one) => filesOf(one).some(fs.existsSync));
+  const begun = foldersOnAws(cluster).filter((one) => filesOf(one).some(exists));
   const left = (await queryVolumes(cluster, begun)).filter(isListed);
   if (left.length === 0) return;
   for (const volume of left) {
     if (volume.seen.state === "no-data") await putBack(cluster, volume);
-    if (fs.existsSync(savedFile(volume))) fs.renameSync(savedFile(volume), olderFile(volume));
+    if (exists(savedFile(volume))) fs.renameSync(savedFile(volume), olderFile(volume));
   }
   await startUsers(cluster, await usersOf(cluster, left), left);
   for (const volume of left) {
@@ -97,7 +98,7 @@ function isListed({ seen }: SeenVolume): boolean {
 
 /** Whether an interrupted run has saved the volume, and nobody has started its service since. */
 async function hasCurrentCopy(cluster: DeployedCluster, volume: DeployedVolume): Promise<boolean> {
-  if (!fs.existsSync(savedFile(volume))) return false;
+  if (!exists(savedFile(volume))) return false;
   const users = await usersOf(cluster, [volume]);
   return (await queryReplicas(cluster)).every(
     (replica) => !users.includes(replica.service) || isStopped(replica),
@@ -158,7 +159,7 @@ function filesOf(volume: DeployedVolume): string[] {
 }
 
 function copyOf(volume: DeployedVolume): string | undefined {
-  return [savedFile(volume), olderFile(volume)].find(fs.existsSync);
+  return [savedFile(volume), olderFile(volume)].find(exists);
 }
 
 /** An up-to-date copy: the task has not run since it was made. */

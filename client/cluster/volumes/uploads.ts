@@ -1,10 +1,10 @@
 /** Runs the uploads of a synthesized stack outside of a deploy. `machines/agent/uploads/request.ts` describes the requests. */
 import { spawn } from "node:child_process";
-import * as fs from "node:fs";
 import * as path from "node:path";
 import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
+import { exists } from "../../../lib/contracts/existence";
 import {
   readManifest,
   type UploadCheck,
@@ -34,7 +34,7 @@ export function declaredUploads(template: Template, folder: string): DeclaredUpl
   return [...metadataOf(template)].flatMap(([address, { uploadFolder: asset }]) => {
     if (asset === undefined) return [];
     const directory = path.resolve(folder, asset);
-    if (!fs.existsSync(path.join(directory, "manifest.json"))) return [];
+    if (!exists(path.join(directory, "manifest.json"))) return [];
     return { address, asset, directory, manifest: readManifest(directory) };
   });
 }
@@ -94,7 +94,7 @@ export async function repeatUploads(
   for (const directory of uploads) {
     const report = (why: string) =>
       warn(`${name} may lack files of the last deploy: ${why}; see: npx ${COMMAND} diff`);
-    if (!fs.existsSync(directory)) {
+    if (!exists(directory)) {
       report("the last synth has other files than the last deploy");
       continue;
     }

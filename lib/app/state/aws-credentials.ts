@@ -1,6 +1,6 @@
-import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import { exists } from "../../contracts/existence";
 import type { Environment } from "../settings/read-settings";
 
 /** Environment variables that give AWS tools credentials, besides the files in `~/.aws`. */
@@ -37,7 +37,5 @@ export function mayFindCredentials(env: Environment, options: Readonly<Record<st
     env.AWS_SHARED_CREDENTIALS_FILE || join(home, "credentials"),
     env.AWS_CONFIG_FILE || join(home, "config"),
   ];
-  return (
-    VARIABLES.some((name) => env[name]) || OPTIONS.some((name) => name in options) || files.some(existsSync)
-  );
+  return VARIABLES.some((name) => env[name]) || OPTIONS.some((name) => name in options) || files.some(exists);
 }

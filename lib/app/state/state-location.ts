@@ -1,4 +1,3 @@
-import { existsSync } from "node:fs";
 import { isAbsolute, join, relative } from "node:path";
 import {
   Annotations,
@@ -10,6 +9,7 @@ import {
   type TerraformRemoteState,
   type TerraformStack,
 } from "cdktf";
+import { exists } from "../../contracts/existence";
 import { refuseErroredState } from "../../private/errored-state";
 import { realPath, stackFolder } from "../../private/stack-paths";
 import { terraformLiteral } from "../../private/terraform-literal";
@@ -91,7 +91,7 @@ export class StateLocation {
   public mayExist(stack: TerraformStack): boolean {
     const file = this.localFile(stack.node.id);
     const traces = [".terraform", WORKSPACES].map((name) => join(stackFolder(stack), name));
-    return file === undefined || this.env.TF_DATA_DIR !== undefined || [file, ...traces].some(existsSync);
+    return file === undefined || this.env.TF_DATA_DIR !== undefined || [file, ...traces].some(exists);
   }
 
   /** Terraform expression, in its own language, for the workspace in which `read` finds the state of another stack. */

@@ -1,5 +1,6 @@
-import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { readFileSync, realpathSync } from "node:fs";
 import { delimiter, join } from "node:path";
+import { attempt } from "../../contracts/attempt";
 import type { Environment } from "../settings/read-settings";
 
 /** Shown at synth when there is no Terraform: a deploy then ends with nothing but `execvp(3) failed`. */
@@ -15,8 +16,8 @@ export function hasTerraform({ PATH, TERRAFORM_BINARY_NAME: name }: Environment)
 
 /** In `node_modules/.bin`, that name is a link to our wrapper, or with pnpm a script that runs it. */
 function isTerraform(file: string): boolean {
-  if (!existsSync(file)) return false;
-  const real = realpathSync(file);
+  const real = attempt(() => realpathSync(file));
+  if (real === undefined) return false;
   const target = real.endsWith("/.bin/terraform") ? readFileSync(real, "latin1") : real;
   return !/\/safe-terraform(?:"|$)/.test(target);
 }

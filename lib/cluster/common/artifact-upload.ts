@@ -1,8 +1,8 @@
 /** Uploads `artifactFolder` to new machines. Terraform does not compare provisioners, so live machines do not notice the folder. */
-import { existsSync } from "node:fs";
 import { isAbsolute } from "node:path";
 import { Annotations, type FileProvisioner, type RemoteExecProvisioner } from "cdktf";
 import type { Construct } from "constructs";
+import { exists } from "../../contracts/existence";
 import {
   folderPath,
   SAVED_UPLOADS,
@@ -51,7 +51,7 @@ export function savedArtifacts(
       path: `${forTerraform(scope, folder)}/${storedName(file)}`,
     }));
   } catch (error) {
-    const problem = existsSync(path) ? `in which ${(error as Error).message}` : "which does not exist";
+    const problem = exists(path) ? `in which ${(error as Error).message}` : "which does not exist";
     Annotations.of(scope).addWarning(
       `a deploy will be refused: 'artifactFolder' must be an intact folder from save-artifacts, got ${shown(folder)}, ${problem}; ` +
         "restore it from a copy, remove the property, or save it again: " +

@@ -1,7 +1,8 @@
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { TerraformElement } from "cdktf";
 import type { Construct } from "constructs";
+import { exists } from "../../contracts/existence";
 import { ValidationError } from "../../errors";
 import { fromStackFolder } from "../../private/stack-paths";
 import { terraformLiteral } from "../../private/terraform-literal";
@@ -101,7 +102,7 @@ export function workspaceOf(scope: Construct, stack: SynthesizedStack, given?: s
   validateLiteral(scope, "workspace", given, /^\w[\w.-]{0,89}$/, rule);
   if (given !== undefined) return given;
   const file = join(stack.folder, ".terraform", "environment");
-  const selected = existsSync(file) ? readFileSync(file, "utf8").trim() : DEFAULT;
+  const selected = exists(file) ? readFileSync(file, "utf8").trim() : DEFAULT;
   const only = (stack.template.terraform?.cloud?.workspaces as Block | undefined)?.name;
   if (selected === DEFAULT || selected === only) return selected;
   throw new ValidationError(

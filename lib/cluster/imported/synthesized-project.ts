@@ -1,7 +1,8 @@
 /** Reads the last synth of another project. */
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { Construct } from "constructs";
+import { exists } from "../../contracts/existence";
 import { isClusterOutput } from "../../contracts/terraform-names";
 import { ValidationError } from "../../errors";
 import type { SharedOutput } from "../../deployment/shared-cluster";
@@ -86,7 +87,7 @@ function clustersIn(stack: SynthesizedStack): DeclaredCluster[] {
 function readStacks(scope: Construct, project: string): SynthesizedStack[] {
   const settings = join(project, "cdktf.json");
   const hint = "a relative path begins at this project";
-  if (!existsSync(settings)) throw folderRefusal(scope, "a folder with a cdktf.json", project, hint);
+  if (!exists(settings)) throw folderRefusal(scope, "a folder with a cdktf.json", project, hint);
   try {
     const outdir = resolve(project, readJson<{ output?: string }>(settings).output ?? "cdktf.out");
     const listed = Object.values(readJson<Manifest>(join(outdir, "manifest.json")).stacks);

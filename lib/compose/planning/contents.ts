@@ -1,7 +1,8 @@
 /** The `secrets` and `configs` of a service, which become files. */
 import { posix } from "node:path";
+import { exists } from "../../contracts/existence";
 import type { TaskFileOptions } from "../../task/properties/task-file";
-import { LARGEST_FILE_KIB, NO_FILE, readBytes } from "../reading/budget";
+import { NO_FILE, readBytes } from "../reading/budget";
 import { Unreadable } from "../reading/findings";
 import type { Content, Grant } from "../reading/model";
 import type { ReadProject } from "../reading/project";
@@ -9,7 +10,6 @@ import { find, own, plain } from "../reading/tree";
 import { withWindowsCause } from "../reading/windows-paths";
 import type { ServiceSecrets } from "./secrets";
 import type { ComposeService } from "./service";
-import { statsOf } from "../../private/file-kind";
 
 /** The content of a file in a task: a secret, a plain text, or a path on this computer. */
 export type PlannedContent =
@@ -81,18 +81,11 @@ function contentOf(
   if (file === undefined && find(declared, "external")?.value) return undefined;
   if (file === undefined) throw new Unreadable("has no content; give it file or environment", declared.at);
   if (file === NO_FILE) return { text: "" };
-  const stats = statsOf(file);
-  if (stats === undefined) {
+  if (!exists(file)) {
     const text = `there is no file ${JSON.stringify(file)}; create it`;
     throw new Unreadable(withWindowsCause(text, [kind, name], declared), declared.at);
   }
-  if (kind === "configs") return { source: file };
-  if (!stats.isFile() || stats.size > LARGEST_FILE_KIB * 1024)
-    throw new Unreadable(
-      `${JSON.stringify(file)} must be a file of at most ${LARGEST_FILE_KIB} KiB`,
-      declared.at,
-    );
-  return { secret: readBytes(file) };
+  return kind === "configs" ? { source: file } : { secret: readBytes(file) };
 }
 
 function optionsOf({ uid, gid, mode }: Partial<Grant>): TaskFileOptions {

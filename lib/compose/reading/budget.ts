@@ -1,8 +1,8 @@
-import * as fs from "node:fs";
+import { readInput } from "../../private/input-file";
+import { exists } from "../../contracts/existence";
 import { decodeText } from "../../contracts/text-file";
 import { Fatal, Unreadable } from "./findings";
 import type { Place } from "./tree";
-import { statsOf } from "../../private/file-kind";
 
 /** Largest Compose file or file of variables, in KiB. */
 export const LARGEST_FILE_KIB = 256;
@@ -43,24 +43,21 @@ export class Budget {
     const [name, at] = [JSON.stringify(file), { file, line: 0 }];
     this.spend(at, "files", 1);
     if (file === NO_FILE) return "";
-    const stats = statsOf(file);
-    if (stats === undefined) throw new Unreadable(`there is no file ${name}; create it, or correct the path`);
-    if (!stats.isFile()) throw new Unreadable(`${name} must be a file, got a folder or a device`);
-    if (stats.size > LARGEST_FILE_KIB * 1024)
-      throw new Unreadable(`${name} must have at most ${LARGEST_FILE_KIB} KiB, got ${stats.size} bytes`);
-    this.spend(at, "characters", stats.size);
-    const text = decodeText(readBytes(file));
+    if (!exists(file)) throw new Unreadable(`there is no file ${name}; create it, or correct the path`);
+    const bytes = readBytes(file);
+    this.spend(at, "characters", bytes.length);
+    const text = decodeText(bytes);
     if (text.includes("\0")) throw new Unreadable(`${name} is no text in UTF-8; save it in UTF-8`);
     if (text.includes("\ufffd")) this.filesInOtherEncodings.add(file);
     return text.replace(/\r\n?/g, "\n");
   }
 }
 
-/** @throws Unreadable with the system's reason */
+/** @throws Unreadable with the reason, also if the file is too large */
 export function readBytes(file: string): Buffer {
   try {
-    return fs.readFileSync(file);
+    return readInput(file, LARGEST_FILE_KIB);
   } catch (error) {
-    throw new Unreadable(`${JSON.stringify(file)} cannot be read: ${(error as NodeJS.ErrnoException).code}`);
+    throw new Unreadable((error as Error).message);
   }
 }

@@ -1,5 +1,6 @@
 /** Reads Compose files into one tree: variables, long forms, `include`, `extends` and overrides, in the order in which Compose applies them. */
 import { dirname, join } from "node:path";
+import { exists } from "../../contracts/existence";
 import { MOST_SERVICES, NO_FILE } from "./budget";
 import { readEnvFile } from "./env-file";
 import { FILE } from "./file-keys";
@@ -90,9 +91,9 @@ export function withEnvFiles(reading: FileReading, files: readonly string[] | un
   const lookup = (name: string) => reading.lookup(name) ?? values.get(name);
   const ownFile = (file: string) => ownFileOf(file, reading);
   listSources([join(reading.folder, ".env"), ...(files ?? [])], "variables", reading);
-  // If only production has the file, the defaults in the Compose file must not take its place in silence.
+  // If only production has the file, the defaults in the Compose file must not take its place in silence. A folder is Python's.
   const standard = [join(reading.folder, ".env")].filter((file) =>
-    [file, ownFile(file)].some((one) => statsOf(one)?.isFile()),
+    [file, ownFile(file)].some((one) => exists(one) && !statsOf(one)?.isDirectory()),
   );
   for (const file of (files ?? standard).map(ownFile)) {
     const found = reading.findings.attempt({ file, line: 0 }, [], () =>

@@ -4,6 +4,7 @@
  * @see https://docs.docker.com/compose/how-tos/environment-variables/envvars/
  */
 import { delimiter, dirname, join, resolve } from "node:path";
+import { exists } from "../../contracts/existence";
 import { ENVIRONMENT_VARIABLE } from "../../contracts/environment-format";
 import { Budget, NO_FILE } from "./budget";
 import { withEnvFiles } from "./files";
@@ -81,7 +82,7 @@ export function filesIn(folder: string): string[] {
   const first = (names: readonly string[]) =>
     names
       .map((name) => join(folder, name))
-      .filter(statsOf)
+      .filter(exists)
       .slice(0, 1);
   const main = first(NAMES);
   if (main.length === 0) return [];
@@ -103,7 +104,7 @@ function pathsIn(list: string, separator: string, folder: string): string[] {
 
 /** The message has no path, because that is a part of `.env`. */
 function requireFiles(variable: string, files: readonly string[], folder: string, separator: string): void {
-  const missing = files.findIndex((file) => !statsOf(file)?.isFile());
+  const missing = files.findIndex((file) => !exists(file) || isFolder(file));
   if (missing < 0) return;
   throw new Fatal(
     `${variable} must name files, but its entry ${missing + 1} is none; write paths from this folder, and separate them with ${separator}`,

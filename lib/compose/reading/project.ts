@@ -1,4 +1,5 @@
 import { basename } from "node:path";
+import { exists } from "../../contracts/existence";
 import { reportAlteredValues, withoutWrappedLines } from "./altered-values";
 import { MOST_SERVICES, NO_FILE } from "./budget";
 import { afterAllFiles } from "./defaults";
@@ -146,7 +147,7 @@ function withVariables(service: Tree, name: string, reading: FileReading): Tree 
     const { path: written, required = true, format } = plain(entry) as Required<Service>["env_file"][number];
     const path = ownFileOf(written, reading);
     const use = (value?: string) => reading.findings.variables.add(`env_file ${index + 1} of ${name}`, value);
-    if (!required && [written, path].every((one) => statsOf(one) === undefined)) return use();
+    if (!required && ![written, path].some(exists)) return use();
     const found = reading.findings.attempt(entry, ["services", name, "env_file", index], () =>
       (format === "raw" ? readRawEnvFile : readEnvFile)(path, { ...reading, lookup }),
     );

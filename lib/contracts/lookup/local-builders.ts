@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { homedir } from "node:os";
 import { basename, join } from "node:path";
-import { objectOf } from "../attempt";
+import { objectOf, attempt } from "../attempt";
 import { readJson } from "../text-file";
 import { type ImageConfiguration, parseObject, readConfiguration, textOf } from "./image-configuration";
 import { DOCKER_HUB, registryOf } from "../image-name";
@@ -30,7 +30,9 @@ function storedLogin(registry: string, env: NodeJS.ProcessEnv): string | undefin
   ];
   const entryOf = (table: unknown) =>
     Object.entries(objectOf(table)).find(([key]) => registryOf(key) === registry)?.[1];
-  for (const { auths, credHelpers, credsStore } of files.map((file) => objectOf(readJson(file)))) {
+  for (const file of files) {
+    // Without the login, the registry refuses the lookup, which is reported.
+    const { auths, credHelpers, credsStore } = objectOf(attempt(() => readJson(file)));
     const login =
       queryHelper(textOf(entryOf(credHelpers) ?? credsStore), registry, env) ??
       textOf(objectOf(entryOf(auths)).auth);

@@ -2,6 +2,7 @@ import * as fs from "node:fs";
 import { dirname, join } from "node:path";
 import { TerraformStack } from "cdktf";
 import { Construct } from "constructs";
+import { exists } from "../../contracts/existence";
 import { writeAtSynth } from "../../private/synth-output";
 import type { FilesArchive } from "../properties/files-archive";
 import { sha256 } from "../../contracts/hash";
@@ -20,7 +21,7 @@ export class FilesAsset extends Construct {
     this.path = `assets/${stack.getLogicalId(this.node)}/${hash.slice(0, 16)}`;
     writeAtSynth(this, (folder) => {
       const file = join(folder, this.path);
-      if (fs.existsSync(file)) return;
+      if (exists(file)) return;
       fs.rmSync(dirname(file), { recursive: true, force: true });
       fs.mkdirSync(dirname(file), { recursive: true });
       fs.writeFileSync(`${file}.new`, gzipped.toString("base64"), { mode: 0o600 });

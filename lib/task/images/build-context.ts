@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import { join } from "node:path";
+import { exists } from "../../contracts/existence";
 import { type FileKind, kindOf } from "../../private/file-kind";
 import type { DockerIgnore } from "./docker-ignore";
 
@@ -89,7 +90,7 @@ export function contextHash(folder: string, entries: readonly ContextEntry[]): s
 /** Copies the entries to a new folder, where every user of the image may read them. */
 export function copyContext(folder: string, entries: readonly ContextEntry[], target: string): void {
   const makeFolder = (path: string): void => {
-    if (fs.existsSync(path)) return;
+    if (exists(path)) return;
     makeFolder(join(path, ".."));
     fs.mkdirSync(path);
     fs.chmodSync(path, 0o755);

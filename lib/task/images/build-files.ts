@@ -2,6 +2,7 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 import { TerraformStack } from "cdktf";
 import { Construct } from "constructs";
+import { exists } from "../../contracts/existence";
 import { attempt } from "../../contracts/attempt";
 import { BUILD_SECRETS, type ListedSecret, SECRETS_LIST, secretFile } from "../../contracts/image-build";
 import { writeAtSynth } from "../../private/synth-output";
@@ -38,7 +39,7 @@ export function removeStaleSecrets(scope: Construct): void {
       (attempt(() => fs.readdirSync(join(folder, path))) ?? []).map((name) => `${path}/${name}`);
     const builds = inside("assets")
       .flatMap(inside)
-      .filter((path) => ["arguments", SECRETS_LIST].every((file) => fs.existsSync(join(folder, path, file))));
+      .filter((path) => ["arguments", SECRETS_LIST].every((file) => exists(join(folder, path, file))));
     if (builds.length === 0) return;
     const all = TerraformStack.of(scope).node.findAll();
     for (const path of builds)
@@ -49,7 +50,7 @@ export function removeStaleSecrets(scope: Construct): void {
 
 function write(versions: string, { tag, folder, entries, dockerfile, args }: ImagePlan): void {
   // A copy that others can read is replaced.
-  if (fs.existsSync(join(versions, tag)) && (fs.statSync(versions).mode & 0o077) === 0) return;
+  if (exists(join(versions, tag)) && (fs.statSync(versions).mode & 0o077) === 0) return;
   fs.rmSync(versions, { recursive: true, force: true });
   fs.mkdirSync(join(versions, ".."), { recursive: true });
   fs.mkdirSync(versions, { mode: 0o700 });

@@ -2,6 +2,7 @@ import * as fs from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
 import { Annotations, App } from "cdktf";
 import type { Construct } from "constructs";
+import { exists } from "../../contracts/existence";
 import { ORIGINAL_PROJECT } from "../../contracts/context-keys";
 import { tagIn } from "../../contracts/image-build";
 import { environmentAround, environmentsOf } from "../../private/environments";
@@ -139,9 +140,7 @@ function refuseUnreadable(
 const IGNORE_FILES = [".dockerignore", ".containerignore"];
 
 function ignoreFileOf(folder: string, dockerfile: string): string | undefined {
-  return [`${dockerfile}.dockerignore`, ...IGNORE_FILES.map((name) => join(folder, name))].find(
-    fs.existsSync,
-  );
+  return [`${dockerfile}.dockerignore`, ...IGNORE_FILES.map((name) => join(folder, name))].find(exists);
 }
 
 /** The secrets of a build, and those of related builds that come from variables. The files of all join the program's list. */

@@ -1,15 +1,15 @@
 /** Reads the secrets of a build. */
-import * as fs from "node:fs";
 import { homedir, userInfo } from "node:os";
 import { join, relative, resolve } from "node:path";
 import { Annotations } from "cdktf";
 import type { Construct } from "constructs";
+import { readInput } from "../../private/input-file";
+import { exists } from "../../contracts/existence";
 import { attempt } from "../../contracts/attempt";
 import type { ListedSecret } from "../../contracts/image-build";
 import { decodeText } from "../../contracts/text-file";
 import { ValidationError } from "../../errors";
 import { environmentAround, environmentsOf } from "../../private/environments";
-import { statsOf } from "../../private/file-kind";
 import { assignedValues } from "../../private/passwords";
 import { hasPlaceholder } from "../../private/placeholders";
 import { SecretSources } from "../../private/secret-sources";
@@ -65,7 +65,7 @@ function isText(value: unknown, form: RegExp): boolean {
 /**
  * The secrets in the order of their ids. It warns of those that are missing.
  *
- * @throws ValidationError if one is too large
+ * @throws ValidationError if one is too large, or its file cannot be read
  */
 export function readSecrets(
   scope: Construct,
@@ -74,7 +74,8 @@ export function readSecrets(
 ): SecretValue[] {
   const all = Object.entries(secrets).sort(([a], [b]) => (a < b ? -1 : 1));
   return all.map(([id, { _source: source }]) => {
-    const { value, fix } = "file" in source ? fromFile(ownFile(scope, source, folders)) : fromText(source);
+    const { value, fix } =
+      "file" in source ? fromFile(scope, ownFile(scope, source, folders)) : fromText(source);
     if (value !== undefined && value.length > MOST_KIB * 1024)
       throw new ValidationError(
         scope,
@@ -89,11 +90,13 @@ export function readSecrets(
   });
 }
 
-function fromFile(file: string): { value?: Buffer; fix: string } {
-  const fix = `save it in a file that you can read at ${JSON.stringify(file)}`;
-  const stats = statsOf(file);
-  if (!stats?.isFile()) return { fix };
-  return { value: attempt(() => fs.readFileSync(file)), fix };
+function fromFile(scope: Construct, file: string): { value?: Buffer; fix: string } {
+  const fix = `save it in a file at ${JSON.stringify(file)}`;
+  try {
+    return { value: exists(file) ? readInput(file, MOST_KIB) : undefined, fix };
+  } catch (error) {
+    throw new ValidationError(scope, `the build secret ${(error as Error).message}`, "image");
+  }
 }
 
 function fromText(source: Exclude<BuildSecretSource, { file: string }>): { value?: Buffer; fix: string } {
@@ -155,7 +158,7 @@ export function refuseForeignValues(
 ): void {
   const sources = SecretSources.of(scope);
   const read = (file: string) =>
-    new Map(assignedValues(attempt(() => decodeText(fs.readFileSync(file))) ?? ""));
+    new Map(assignedValues(attempt(() => decodeText(readInput(file, MOST_KIB))) ?? ""));
   for (const [id, { _source: source }] of Object.entries(secrets)) {
     if (!("variable" in source) || environmentsOf(scope) === undefined) continue;
     for (const folder of folders) sources.add(join(folder, sources.ownFile(".env")), "variables");

@@ -28,11 +28,15 @@ const SHOWN_LINES = 5;
  */
 export class CommandSecrets extends Construct {
   /**
-   * The Terraform value for the output of a command.
+   * The Terraform values for the output of a command. A variable loses its last line break, as in a shell. A file with several lines
+   * keeps it, because OpenSSH and others need that.
    *
    * @throws ValidationError unless the command is a list of texts that the synth knows
    */
-  public static outputOf(scope: Construct, command: readonly string[]): string {
+  public static outputOf(
+    scope: Construct,
+    command: readonly string[],
+  ): { inVariable: string; inFile: string } {
     validateKind(scope, "command", command, { kind: "texts", isRequired: true });
     validateKnownList(scope, "command", command);
     if (!command[0])
@@ -57,7 +61,11 @@ export class CommandSecrets extends Construct {
     const { commands } = childOf(stack, "MesosCommandSecrets", (id) => new CommandSecrets(stack, id));
     const file = `${FOLDER}/${sha256(JSON.stringify(command)).slice(0, 16)}`;
     commands.set(file, [...command]);
-    return Token.asString(Fn.sensitive(Fn.file(file)));
+    const text = Fn.file(file);
+    return {
+      inVariable: Token.asString(Fn.sensitive(Fn.replace(text, Fn.rawString(String.raw`/\r?\n$/`), ""))),
+      inFile: Token.asString(Fn.sensitive(text)),
+    };
   }
 
   /** By their files. */
@@ -117,5 +125,5 @@ function secretFrom([program = "", ...args]: readonly string[], cwd: string): st
     );
   const secret = text.replace(/\r?\n$/, "");
   if (secret === "") throw new Error("it has printed nothing");
-  return secret;
+  return secret.includes("\n") ? text : secret;
 }

@@ -59,6 +59,6 @@ export function exactBase64(scope: Construct, value: string): string {
     sensitive: true,
     description: "Set by cdktf-mesos: the originals of secrets whose Unicode Terraform normalizes",
   });
-  const encoded = Fn.base64encode(terraformLiteral(value));
-  return Token.asString(Fn.lookup(originals.value, encoded, encoded));
+  const text = terraformLiteral(value);
+  return Token.asString(Fn.lookup(originals.value, Fn.sha256(text), Fn.base64encode(text)));
 }

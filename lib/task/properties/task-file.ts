@@ -45,7 +45,7 @@ export class TaskFile {
    * variable or argument.
    */
   public static fromSecret(secret: TaskSecret, options: TaskFileOptions = {}): TaskFile {
-    return new TaskFile({ secret }, options);
+    return new TaskFile({ secret: secret?._inFile ?? secret }, options);
   }
 
   /**

@@ -49,15 +49,18 @@ export class TaskSecret {
    * The output of a command on the computer that deploys, such as `["op", "read", "op://production/database/password"]`.
    *
    * Each synth runs it in the project's folder, without a shell, for at most 120 seconds. The secret is its standard output, without a
-   * last line break. It is in neither the configuration, the state nor a saved plan, but in a file of `cdktf.out` that only you can read.
-   * A new value restarts the task. If the command fails, the synth reports an error.
+   * last line break. In a `TaskFile`, an output of several lines, such as a key, keeps that line break.
+   *
+   * It is in neither the configuration, the state nor a saved plan, but in a file of `cdktf.out` that only you can read. A new value
+   * restarts the task. If the command fails, the synth reports an error.
    *
    * @param scope the task's stack, or a construct in it
    * @param command the program and its arguments. In another `Environment` than production, they must have its name
    * @throws ValidationError if the command is empty, or has a token
    */
   public static fromCommand(scope: Construct, command: string[]): TaskSecret {
-    return new TaskSecret(CommandSecrets.outputOf(scope, command));
+    const { inVariable, inFile } = CommandSecrets.outputOf(scope, command);
+    return Object.assign(new TaskSecret(inVariable), { _inFile: new TaskSecret(inFile) });
   }
 
   /**
@@ -97,6 +100,13 @@ export class TaskSecret {
   public static _fromFile(path: string, literal?: string, digest?: string): TaskSecret {
     return new TaskSecret(undefined, undefined, path, literal, digest);
   }
+
+  /**
+   * The secret as the content of a file, if that differs.
+   *
+   * @internal
+   */
+  public readonly _inFile?: TaskSecret;
 
   private constructor(
     /**

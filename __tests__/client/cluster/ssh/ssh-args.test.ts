@@ -1,6 +1,8 @@
+import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as os from "node:os";
 import { join } from "node:path";
+import { machineLogin } from "../../../../client/cluster/ssh/login";
 import type { DeployedCluster } from "../../../../client/cluster/deployed-cluster";
 import type { Bastion } from "../../../../lib/contracts/output-format";
 import { recordsFolder } from "../../../../client/cluster/ssh/records";
@@ -61,4 +63,33 @@ it("a command demands the key that ~/.ssh/known_hosts has for a host without a r
   expect(fs.readFileSync(/UserKnownHostsFile="(.*?)"/.exec(args)?.[1] ?? "", "utf8")).toBe(
     `192.0.2.7 ${key}\n`,
   );
+});
+
+const HOST = { user: "me", sshPort: "22", privateKeyFile: "key", instanceIds: new Map() } as DeployedCluster;
+
+it.each(["${a}", 'a"b', "100%", "a\\b c"])(
+  "ssh finds its key and the host's record in the folder %s",
+  (name) => {
+    const home = join(directory, name);
+    jest.mocked(os.homedir).mockReturnValue(home);
+    fs.mkdirSync(recordsFolder(), { recursive: true });
+    const files = [join(home, "key"), join(recordsFolder(), machineLogin(HOST, "192.0.2.1").record)];
+    for (const file of files) fs.writeFileSync(file, "x");
+
+    const args = sshArgs({ ...HOST, privateKeyFile: files[0] as string }, "192.0.2.1", "own");
+    const settings = execFileSync("ssh", ["-G", "-F", "none", ...args], { encoding: "utf8" });
+
+    const paths = settings.match(/(?<=^(?:identityfile|userknownhostsfile) ).*/gm) ?? [];
+    expect(paths.map((path) => fs.realpathSync(path))).toEqual(files.map((file) => fs.realpathSync(file)));
+    expect(paths.join()).not.toMatch(/[$%]/);
+  },
+);
+
+it("no host is trusted as a new one if ~/.ssh/known_hosts cannot be read", () => {
+  const home = join(directory, "unmounted");
+  jest.mocked(os.homedir).mockReturnValue(home);
+  fs.mkdirSync(join(home, ".ssh"), { recursive: true });
+  fs.symlinkSync("/no-such-drive/known_hosts", join(home, ".ssh/known_hosts"));
+
+  expect(() => sshArgs(HOST, "192.0.2.1", "own")).toThrow("cannot check the key of 192.0.2.1 against");
 });

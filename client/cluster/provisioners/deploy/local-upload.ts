@@ -1,5 +1,6 @@
 /** Collects what a provisioner sends of a service or a job. */
 import * as fs from "node:fs";
+import { exists } from "../../../../lib/contracts/existence";
 import { parsed } from "../../../../lib/contracts/attempt";
 import { PINS_VARIABLE, type TaskInstallation } from "../../../../lib/contracts/deploy-provisioners";
 import type { DeployOptions } from "../../../../lib/contracts/deploy-options";
@@ -32,7 +33,7 @@ export function installationOf(input: TaskInstallation): Omit<Installation, "gen
 }
 
 function readSynthesized(file: string): string {
-  if (fs.existsSync(file)) return fs.readFileSync(file, "utf8");
+  if (exists(file)) return fs.readFileSync(file, "utf8");
   throw new Error("another synth has changed the files of the task since this plan was made; deploy again");
 }
 

@@ -2,6 +2,7 @@ import * as fs from "node:fs";
 import { join, resolve } from "node:path";
 import { Annotations } from "cdktf";
 import type { Construct, IConstruct } from "constructs";
+import { exists } from "../../../contracts/existence";
 import { objectOf } from "../../../contracts/attempt";
 import { GIVEN_IMAGES } from "../../../contracts/context-keys";
 import { ValidationError } from "../../../errors";
@@ -105,7 +106,7 @@ export class ImageCatalog {
 
   /** Adds the new results to the record, if the folder is a cdktf project. Other stacks may need the entries that this one does not. */
   public save(): void {
-    if (this.added.size === 0 || !fs.existsSync(join(this.folder, "cdktf.json"))) return;
+    if (this.added.size === 0 || !exists(join(this.folder, "cdktf.json"))) return;
     const lines = [...new Map([...this.recorded(), ...this.added])]
       .map(
         ([name, one]) =>
@@ -168,7 +169,7 @@ export class ImageCatalog {
   }
 
   private recorded(): [string, ImageConfiguration][] {
-    if (!fs.existsSync(this.file)) return [];
+    if (!exists(this.file)) return [];
     const refuse = (rule: string) =>
       new ValidationError(this.scope, `${RECORD_FILE} must ${rule}; correct it, or restore it from git`);
     // Removing the last entry leaves a comma.

@@ -1,0 +1,26 @@
+/** Tells a missing file from one that cannot be read. Node's `existsSync` takes both for missing. */
+import { lstatSync, readdirSync } from "node:fs";
+
+/** The codes with which the system says that a path has no file, or cannot have one. */
+const MISSING = ["ENOTDIR", "ENAMETOOLONG", "ERR_INVALID_ARG_VALUE"];
+
+/**
+ * False only if there certainly is nothing at a path. A link to nowhere exists, and so does a path in a folder that this user may not
+ * enter. Reading those then fails with the cause.
+ */
+export function exists(path: string): boolean {
+  try {
+    return lstatSync(path, { throwIfNoEntry: false }) !== undefined;
+  } catch (error) {
+    return !MISSING.includes((error as NodeJS.ErrnoException).code ?? "");
+  }
+}
+
+/**
+ * The names in a folder; none if it is missing.
+ *
+ * @throws Error if it cannot be read
+ */
+export function namesIn(folder: string): string[] {
+  return exists(folder) ? readdirSync(folder) : [];
+}
