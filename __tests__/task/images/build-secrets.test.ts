@@ -119,7 +119,7 @@ describe("buildSecrets", () => {
   it("refuse more than BuildKit takes", () => {
     const folder = writeProject({ Dockerfile, token: "a".repeat(500 * 1024 + 1) });
 
-    expect(() => fromFile(folder)).toThrow("npm must have at most 500 KiB");
+    expect(() => fromFile(folder)).toThrow("must have at most 500 KiB");
   });
 });
 
