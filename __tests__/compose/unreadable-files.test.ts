@@ -1,11 +1,13 @@
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import * as fs from "node:fs";
 import { join } from "node:path";
+import { gunzipSync } from "node:zlib";
+import { type CompleteTask } from "../../lib/task/properties/task-rules";
 import { inspectCompose } from "../../lib/compose/inspection";
 import { readApplication } from "../../lib/compose/application-files";
 import { Findings } from "../../lib/compose/reading/findings";
 import { plain } from "../../lib/compose/reading/tree";
-import { web } from "./application";
+import { declare, web } from "./application";
 import { withKnownImages } from "./known-images";
 import { type Files, writeProject } from "./projects";
 
@@ -58,6 +60,18 @@ describe("a named pipe", () => {
 
     expect(refusalsOf(folder)).toBe("");
   });
+
+  it.each(["./.env:/app/.env:ro", "./.env:/app/.env", ".:/app:ro", ".:/app"])(
+    "reaches the container through the mount %s",
+    (mount) => {
+      const folder = project(web(`volumes: ["${mount}"]`));
+      serve(join(folder, ".env"), "A=from-the-vault");
+
+      const { archive } = declare("", {}, { files: [folder] }).spec("web") as CompleteTask;
+
+      expect(gunzipSync(archive?.gzipped ?? Buffer.of()).toString()).toContain("A=from-the-vault");
+    },
+  );
 
   it("is refused if it gives nothing, as a locked vault does", () => {
     const folder = project(PASSWORD);

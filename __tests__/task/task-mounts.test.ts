@@ -76,7 +76,7 @@ describe("the mounts of a task", () => {
       `'files["/a"].source' must be the path of a file or a folder`,
     ],
     [{ files: { "/a": TaskFile.fromPath("missing") } }, `that can be read, got "missing" (ENOENT`],
-    [{ files: { "/a": TaskFile.fromPath("/dev/null") } }, "(it is a socket, a pipe or a device)"],
+    [{ files: { "/a": TaskFile.fromPath("/dev/null") } }, "(it is a socket or a device)"],
     [{ files: { "/a": TaskFile.fromPath(tmpdir()) } }, "(it contains the output of the synth"],
     [
       { files: { "/a": TaskFile.fromText("\ud800") } },

@@ -48,6 +48,10 @@ export function evaluateBinds(
   evaluate(binds, evaluateAlone);
   // In the volume, such a file would also be in the folder that is served.
   evaluate(open(), ({ source }) => (served.isServed(source) && statsOf(source) ? asFiles : undefined));
+  // A password manager serves it. The volume takes no pipes.
+  const isPipe = ({ source, isOwn, isReadOnly }: ServiceBind) =>
+    isOwn && (isReadOnly || around.sources.find(source)) && statsOf(source)?.isFIFO();
+  evaluate(open().filter(isPipe), () => asFiles);
   const written = open().filter(({ isReadOnly, given }) => !isReadOnly || given !== undefined);
   evaluate(open(), (bind) => evaluateHostBind(bind, written));
   const isOfDeployer = withheldPaths(around.project, around.keyFiles ?? []);

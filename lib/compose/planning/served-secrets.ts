@@ -56,11 +56,12 @@ export class ServedSecrets {
     return this.sources.isOfOther(file) || this.isServed(file, of);
   }
 
-  /** The files that a bind would have in Docker, and that it lacks here because a service serves them. */
+  /** The files that a bind would have in Docker, and that it lacks here because a service serves them, or because they are pipes. */
   private lackedBy({ source }: ServiceBind): string[] {
     return this.sources
       .within(source)
-      .filter((file) => this.isServed(file) && statsOf(file)?.isFile() && !this.sources.isOfOther(file))
+      .filter((file) => statsOf(file)?.isFIFO() || (this.isServed(file) && statsOf(file)?.isFile()))
+      .filter((file) => !this.sources.isOfOther(file))
       .filter((file) => !this.sources.find(file)?.kinds.has("definition"));
   }
 

@@ -1,6 +1,7 @@
 /** The limits of `files`, and the list of what is behind `TaskFile.fromPath`. */
 import * as fs from "node:fs";
 import { join } from "node:path";
+import { readInput } from "../../private/input-file";
 import { type FileKind, kindOf } from "../../private/file-kind";
 
 /** Limits for all `files` of a task together. */
@@ -42,17 +43,20 @@ export function sizeOf(entries: readonly { readonly bytes: number }[]): FilesSiz
 
 /**
  * Lists a source up to the first entry beyond a limit, in the same order on every computer. It follows a link only if that is the source
- * itself, and leaves out sockets, pipes and devices.
+ * itself, and leaves out sockets, devices and pipes.
  *
+ * @param isInput whether a pipe within a folder counts as a file, like one that is the source itself
  * @throws Error if the source is missing, cannot be listed, or is neither a file nor a folder
  */
-export function listSource(source: string): SourceEntry[] {
+export function listSource(source: string, isInput?: (file: string) => boolean): SourceEntry[] {
   const entries: SourceEntry[] = [];
   const size = { bytes: 0, entries: 0 };
   const visit = (path: string, stats: fs.Stats): void => {
-    const kind = kindOf(stats);
+    const piped =
+      stats.isFIFO() && (path === "" || isInput?.(source + path)) ? readSource(source + path) : undefined;
+    const kind = piped ? "file" : kindOf(stats);
     if (kind === undefined) return;
-    const bytes = stats.isFile() ? stats.size : 0;
+    const bytes = piped?.length ?? (stats.isFile() ? stats.size : 0);
     size.entries = entries.push({ path, kind, bytes });
     size.bytes += bytes;
     if (kind !== "folder") return;
@@ -65,6 +69,11 @@ export function listSource(source: string): SourceEntry[] {
     }
   };
   visit("", fs.statSync(source));
-  if (entries.length === 0) throw new Error("it is a socket, a pipe or a device");
+  if (entries.length === 0) throw new Error("it is a socket or a device");
   return entries.sort((a, b) => (a.path < b.path ? -1 : 1));
+}
+
+/** The content of a file in the list. */
+export function readSource(file: string): Buffer {
+  return readInput(file, FILE_LIMITS.bytes / 1024);
 }

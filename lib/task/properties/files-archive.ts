@@ -1,5 +1,5 @@
 /** Packs the `files` of a task into the archive that a deploy uploads, and that agents unpack. */
-import { readFileSync, readlinkSync } from "node:fs";
+import { readlinkSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
 import { gzipSync } from "node:zlib";
 import { App, Token } from "cdktf";
@@ -10,7 +10,7 @@ import { PropertyError, ValidationError } from "../../errors";
 import { tar, type TarEntry } from "../../machine/tar";
 import { refuseLateSecrets, SecretSources } from "../../private/secret-sources";
 import { WebFolders } from "../../private/web-folders";
-import { exceedsLimits, FILE_LIMITS, listSource, sizeOf, type SourceEntry } from "./file-source";
+import { exceedsLimits, FILE_LIMITS, listSource, sizeOf, type SourceEntry, readSource } from "./file-source";
 import { fileProperty } from "./mount-checks";
 import type { TaskFile } from "./task-file";
 
@@ -111,7 +111,8 @@ function list(scope: Construct, file: TaskFile, isTaskSecret: (file: string) => 
   if (`${resolve(App.of(scope).outdir)}${sep}`.startsWith(join(source, sep)))
     throw new Error("it contains the output of the synth, so choose a folder within it");
   const { isSecret = isTaskSecret } = file._content;
-  const entries = listSource(source).filter(({ path }) => path === "" || !isSecret(source + path));
+  const isInput = (one: string) => SecretSources.of(scope).find(one) !== undefined && !isSecret(one);
+  const entries = listSource(source, isInput).filter(({ path }) => path === "" || !isSecret(source + path));
   const inner = entries.flatMap(({ path }) => (path === "" ? [] : source + path));
   refuseLateSecrets(scope, "files", inner, isSecret);
   return entries;
@@ -131,5 +132,5 @@ function tarEntry(name: string, file: TaskFile, { path, kind }: SourceEntry): Ta
   const source = join(content.source, path);
   return kind === "link"
     ? { ...entry, link: readlinkSync(source) }
-    : { ...entry, content: readFileSync(source) };
+    : { ...entry, content: readSource(source) };
 }

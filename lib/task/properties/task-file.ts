@@ -34,7 +34,7 @@ export class TaskFile {
    * Symbolic links in a folder stay links, which lead to paths in the container, so nothing outside the folder is uploaded. Sockets, pipes
    * and devices are left out. So is a file from which the program reads secrets, if it is another environment's, or would be served.
    *
-   * @param source its path, absolute or from the project's folder
+   * @param source its path, absolute or from the project's folder. It may be a named pipe that a password manager serves
    */
   public static fromPath(source: string, options: TaskFileOptions = {}): TaskFile {
     return new TaskFile({ source }, options);
