@@ -20,7 +20,9 @@ export async function removeVolume(input: VolumeRemoval): Promise<void> {
   const next = input.successors?.find(({ name }) => name === volume);
   if (next !== undefined) say(`The data of the volume ${volume} is kept for the stack ${next.stack}.`);
   else if (isSpared)
-    say(`The data of the volume ${volume} is kept on ${host}. To delete it, run there: sudo rm -r ${folder}`);
+    say(
+      `The data of the volume ${volume} stays on ${host}, unless that server is deleted too. To delete it, run there: sudo rm -r ${folder}`,
+    );
   const fate = isSpared ? "keep" : input.fate;
 
   const machine = await connectOne(access);
