@@ -1,7 +1,7 @@
 /** `kept-data.program.ts` has the same with Terraform. */
 import { Testing } from "cdktf";
 import type { ComposeApplicationProps } from "../../lib";
-import { declare, web } from "./application";
+import { declare, inspect, web } from "./application";
 
 /** The variables for which a plan stops. */
 function refused(yaml: string, env = "", props: Partial<ComposeApplicationProps> = {}): string | undefined {
@@ -50,4 +50,30 @@ it("a variable counts only if a service gets it", () => {
   expect(refused(web("", other(", profiles: [tools]")))).toBeUndefined();
   for (const options of [{ skip: true }, { ignoreKeys: ["environment"] }, { environment: { A: "a" } }])
     expect(refused(web("", other()), "", { services: { other: options } })).toBeUndefined();
+});
+
+describe("a secret that CI lacks, and exports as an empty text", () => {
+  beforeEach(() => (process.env.DB_PASSWORD = ""));
+  afterEach(() => delete process.env.DB_PASSWORD);
+
+  it("counts as unset", () => {
+    expect(refused(web("environment: [DB_PASSWORD]"))).toBe("DB_PASSWORD");
+    expect(refused(web("environment: [DB_PASSWORD]"), "DB_PASSWORD=")).toBeUndefined();
+  });
+});
+
+describe.each([
+  ["op://shop/database/password", "op run"],
+  ["ref+vault://secret/shop#/password", "vals exec"],
+  ["ENC[AES256_GCM,data:c2hvcA==,type:str]", "sops exec-env"],
+  [`encrypted:${"B".repeat(140)}`, "dotenvx run"],
+  ["$(pass shop/database)", "export its output"],
+])("the value %s in .env", (value, fix) => {
+  const refusals = (keys: string, props = {}) =>
+    inspect(web(keys), { ".env": `DB_PASSWORD=${value}\n` }, props).findings.refused;
+
+  it.each(["environment: { PASSWORD: $DB_PASSWORD }", "env_file: .env"])("is refused with %s", (keys) => {
+    expect(refusals(keys)).toEqual([expect.stringContaining(fix)]);
+    expect(refusals(keys, { services: { web: { plainVariables: ["DB_PASSWORD"] } } })).toEqual([]);
+  });
 });

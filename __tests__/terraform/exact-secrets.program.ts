@@ -3,6 +3,7 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { Fn, LocalBackend, type LocalExecProvisioner, TerraformResource, TerraformStack } from "cdktf";
+import { checkSecrets } from "../../client/terraform/secret-checks";
 import { MesosTask, RouteCertificate, TaskFile, TaskSecret } from "../../lib";
 import type { ProvisionerInputs } from "../../lib/contracts/provisioner-inputs";
 import { provisionerIn } from "../../lib/contracts/provisioner-format";
@@ -205,6 +206,18 @@ describeTerraform("a secret from Terraform", () => {
       expect(JSON.stringify(sentBy(stack))).toContain(sent);
     },
   );
+
+  it("is refused if only the shell makes it empty, as for a secret that CI lacks", () => {
+    const { directory } = declare((scope) => ({ PASSWORD: TaskSecret.fromVariable(scope, "password") }));
+    const check =
+      (env: NodeJS.ProcessEnv, ...args: string[]) =>
+      () =>
+        checkSecrets(readStack(directory), args, env);
+
+    expect(check({ TF_VAR_password: "" })).toThrow("TF_VAR_password is empty");
+    expect(check({ TF_VAR_password: "" }, "-var=password=")).not.toThrow();
+    expect(check({ TF_VAR_password: "x", TF_VAR_session_token: "" })).not.toThrow();
+  });
 
   it("is refused if it has decomposed letters, and Terraform computes with it", () => {
     const { directory } = declare((scope) => ({

@@ -1,6 +1,7 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { checkSecrets } from "./secret-checks";
 import { exists } from "../../lib/contracts/existence";
 import { BUILDS_VARIABLE } from "../../lib/contracts/deploy-provisioners";
 import { EVENTS_VARIABLE } from "../../machines/protocol/provisioner-events";
@@ -15,7 +16,7 @@ import { inVariantFolder } from "../stacks/variant-folder";
 import { progress } from "../terminal/print";
 import { CHANGED_BACKEND, REMOTE_REFUSAL } from "./backend-errors";
 import { terraformIn } from "./provide-terraform";
-import { decomposedSecrets, refuseChangedSecrets } from "./exact-secrets";
+import { decomposedSecrets } from "./exact-secrets";
 import { existingResources, hasChanges, type Plan, type StateResource } from "./plan";
 import { jsonIn, type RunOptions, runTerraform, TerraformFailure, type TerraformRun } from "./run-terraform";
 import { untilStopped } from "./safe-stop";
@@ -227,7 +228,7 @@ export class StackRunner {
     args.push(...targets.map((address) => `-target=${address}`));
     args.push(...replaced.map((address) => `-replace=${address}`));
     if (destroys) args.push("-destroy");
-    else refuseChangedSecrets(template, args, process.env);
+    else checkSecrets(template, args, process.env);
     let run = await this.runAfterInit(args, signal);
     // The stacks that it reads drop the outputs for it when it leaves the program. Its own state still has their values.
     if (run.code === 1 && destroys && /remote[_ ]state/.test(run.errors.join(" ")) && this.options.isRemoved)

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { isatty } from "node:tty";
+import { checkSecrets } from "./secret-checks";
 import { exists } from "../../lib/contracts/existence";
 import { attempt } from "../../lib/contracts/attempt";
 import type { Prompt } from "../ssh-keys/ensure-in-agent";
@@ -10,7 +11,7 @@ import { stacksInManifest } from "../stacks/manifest";
 import { readStackOrNothing } from "../stacks/stack-files";
 import type { Template } from "../stacks/template";
 import { ignoreClosedOutput, print, progress } from "../terminal/print";
-import { exactSecrets, refuseChangedSecrets } from "./exact-secrets";
+import { exactSecrets } from "./exact-secrets";
 import { awaitStopped, interruptOnAbort, survivingOurEnd } from "./interrupted-terraform";
 import { SafeStop } from "./safe-stop";
 import { agentEnvironment, type AgentOptions } from "./stack-agent";
@@ -87,9 +88,9 @@ function inOnePipe(program: string, args: readonly string[]): [string, string[]]
   return survivingOurEnd("bash", ["--norc", "-c", 'exec "$@" 2>&1', "terraform", program, ...args]);
 }
 
-/** @throws Error if a key cannot be unlocked, or Terraform would change a secret */
+/** @throws Error if a key cannot be unlocked, or a task would get a wrong secret */
 async function addedEnvironment(template: Template, options: AgentOptions): Promise<Record<string, string>> {
-  if (!options.destroys) refuseChangedSecrets(template, options.args, process.env);
+  if (!options.destroys) checkSecrets(template, options.args, process.env);
   return { ...(await agentEnvironment(template, options)), ...exactSecrets(options.args, process.env) };
 }
 

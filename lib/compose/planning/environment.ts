@@ -1,4 +1,5 @@
 /** The variables that a Compose file gives to a service, and their limits. */
+import { unresolvedSecret } from "./unresolved-secrets";
 import { VARIABLE_NAME } from "../../task/properties/text-checks";
 import { Unreadable } from "../reading/findings";
 import { find, membersOf, type Tree } from "../reading/tree";
@@ -47,7 +48,7 @@ function wholeVariable(name: string, { template = "" }: Tree): string | undefine
 
 /** A wrong name is not shown, because it may be a line of a key that lacks its quotes. */
 function checked(variable: ServiceVariable): ServiceVariable {
-  const { name, value, tree } = variable;
+  const { name, value, tree, isPlain } = variable;
   if (!VARIABLE_NAME.test(name))
     throw new Unreadable(
       'the name of a variable must have only ASCII characters, without blanks and "="; rename it',
@@ -55,6 +56,12 @@ function checked(variable: ServiceVariable): ServiceVariable {
     );
   if (value.includes("\0"))
     throw new Unreadable(`the value of ${name} must have no NUL character; remove it`, tree.at);
+  const unresolved = tree.variables?.length && !isPlain ? unresolvedSecret(name, value) : undefined;
+  if (unresolved !== undefined)
+    throw new Unreadable(
+      `the value of ${name} is still ${unresolved}. If the container resolves it, list ${name} in the service's plainVariables`,
+      tree.at,
+    );
   return variable;
 }
 

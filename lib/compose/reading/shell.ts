@@ -1,5 +1,6 @@
 /** Tells the variables of the user's shell from those that the programs between that shell and the synth have added. */
 import { delimiter } from "node:path";
+import { isSecretName } from "../../private/passwords";
 import { own } from "./tree";
 import type { Lookup } from "./variables";
 
@@ -20,6 +21,8 @@ export function shellVariables(environment: Environment): Lookup {
   return (name) => {
     if (DEPLOYERS_OWN.test(name) || setterOf(name, environment) !== undefined) return undefined;
     const value = own(environment, name);
+    // A CI system exports an empty text for a secret that it lacks.
+    if (value === "" && isSecretName(name)) return undefined;
     if (name !== "PATH" || value === undefined) return value;
     // npm puts its folders first, and this one is the last of them.
     const folders = value.split(delimiter);
