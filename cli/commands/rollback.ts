@@ -1,26 +1,38 @@
 import { Command } from "commander";
 import { cluster } from "../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
-import { queryImages, chooseVersion } from "../../client/cluster/image-versions";
+import {
+  queryImages,
+  chooseVersion,
+  type FolderImage,
+  versionsNamed,
+} from "../../client/cluster/image-versions";
 import { mastersOf } from "../../client/cluster/launcher";
 import { operating } from "../../client/cluster/operations";
 import { queryPins } from "../../client/cluster/pins";
 import { replicasOf, isStopped } from "../../client/cluster/replicas";
 import { becomesHealthy } from "../../client/cluster/service-control";
 import { membersOf } from "../../client/cluster/service-names";
-import { applicationImages, chooseImages } from "../../client/cluster/tag-versions";
+import { applicationImages, chooseImages, tagImages } from "../../client/cluster/tag-versions";
 import { clusterHelp } from "../command-line/help";
 import { declarationsOn } from "../deploy/summary/masters";
 import { COMMAND, print, progress, warn } from "../../client/terminal/print";
 import { newSignature } from "../../client/cluster/releases/checkout";
-import type { Signature } from "../../lib/contracts/release-format";
+import {
+  redeployAdvice,
+  tasksAtCommit,
+  versionAtCommit,
+} from "../../client/cluster/releases/commit-versions";
+import { fetchHistory } from "../../client/cluster/releases/history";
+import type { LiveTask, Signature } from "../../lib/contracts/release-format";
 
 const HELP = `${clusterHelp("all services run that version", "a service did not become healthy, and has returned to its last version; or a master was not reached")}
 
 Examples:
   $ npx ${COMMAND} rollback
   $ npx ${COMMAND} rollback postgres:17
-  $ npx ${COMMAND} rollback web --to 7af955`;
+  $ npx ${COMMAND} rollback web --to 7af955
+  $ npx ${COMMAND} rollback --to 5be2d13      all images from folders, as that commit had them`;
 
 export const command: Command = new Command("rollback")
   .description(
@@ -32,8 +44,8 @@ export const command: Command = new Command("rollback")
     "an image, or a service, a job or an application that uses it (default: the only image with versions)",
   )
   .option(
-    "--to <version>",
-    "as 'images' lists it, or its beginning (default: the one before the one that runs)",
+    "--to <version-or-commit>",
+    "a version as 'images' lists it, or its beginning; or a commit that 'releases' lists (default: the one before the one that runs)",
   )
   .addHelpText("after", HELP)
   .action(rollback);
@@ -48,19 +60,51 @@ async function rollback(name: string | undefined, { to }: { to?: string }): Prom
   const isImage =
     name === undefined || folders.some((one) => one.name === name) || pins.some(({ tag }) => tag === name);
   const members = isImage ? [] : await deployedMembers(deployed, name);
-  const images =
+  const atCommit = await tasksAt(deployed, to, [...folders, ...tagImages(pins)]);
+  const built = folders.filter(({ users }) => users.some((user) => atCommit?.has(user.name)));
+  const named = () =>
     name !== undefined && members.length > 0
       ? applicationImages(folders, pins, name, members)
       : chooseImages(folders, pins, name);
-  const switches = images.flatMap((one) => one.users.map((user) => ({ user, ...chooseVersion(one, to) })));
+  // A commit stands for all its builds. The digest of a tag is no part of it, so a service with one must be named.
+  const isWhole = name === undefined || members.length > 0;
+  const ofCommit = isWhole ? imagesOf(built, name === undefined ? undefined : members) : [];
+  const images = ofCommit.length > 0 ? ofCommit : named();
+  const switches = images.flatMap((one) => {
+    const version = atCommit ? versionAtCommit(one, atCommit, to as string) : chooseVersion(one, to);
+    return one.users.map((user) => ({ user, ...version }));
+  });
+  for (const { name: task, tag } of ofCommit.length > 0 ? pins : []) {
+    const former = atCommit?.get(task)?.image?.replace(/@.*/, "") ?? tag;
+    if (former !== tag && (name === undefined || members.includes(task)))
+      warn(`${task} keeps ${tag}, although the commit had ${former}; ${redeployAdvice(to as string)}`);
+  }
   switches.sort((one, other) => Number(one.user.isJob) - Number(other.user.isJob));
   if (switches.some(({ user }) => user.isJob))
     progress("note: a job uses this image too; if it has migrated your data, that is not undone");
   const names = switches.map(({ user }) => user.name);
   if (!(await operating(deployed, { kind: "rollback", names }, () => switchAll(deployed, switches)))) return;
   if (images.some((one) => "isTag" in one)) print("This holds until the next deploy --pull.");
-  else if (switches[0]?.image !== images[0]?.versions[0]?.image)
+  else if (switches.some(({ image }) => !images.some(({ versions }) => versions[0]?.image === image)))
     print("This holds until you deploy a change of the folder or of these tasks, or replace a master.");
+}
+
+/** The services and jobs as a commit has deployed them; undefined unless `--to` names a commit. */
+async function tasksAt(
+  deployed: DeployedCluster,
+  to: string | undefined,
+  images: readonly FolderImage[],
+): Promise<Map<string, LiveTask> | undefined> {
+  if (to === undefined || images.some((one) => versionsNamed(one, to).length > 0)) return undefined;
+  const tasks = tasksAtCommit(await fetchHistory(deployed), to);
+  return tasks.size === 0 ? undefined : tasks;
+}
+
+/** @param members the users that count; by default all */
+function imagesOf(images: readonly FolderImage[], members?: readonly string[]): FolderImage[] {
+  return images
+    .map((one) => ({ ...one, users: one.users.filter(({ name }) => members?.includes(name) ?? true) }))
+    .filter(({ users }) => users.length > 0);
 }
 
 interface ImageSwitch {

@@ -104,18 +104,20 @@ function repositoryOf({ image }: { readonly image: string }): string {
 export function chooseVersion(image: FolderImage, tag?: string): ImageVersion {
   const { name, versions } = image;
   const [found, ...others] =
-    tag === undefined
-      ? versionsToReturnTo(image).slice(0, 1)
-      : versions.filter(
-          (version) =>
-            version.tag.startsWith(tag) || version.image.includes(`@sha256:${tag.replace("sha256:", "")}`),
-        );
+    tag === undefined ? versionsToReturnTo(image).slice(0, 1) : versionsNamed(image, tag);
   if (found !== undefined && others.length === 0) return found;
   const retained = `the cluster keeps ${versions.map((version) => version.tag).join(", ")}`;
   throw new Error(
     tag === undefined
       ? `${name} has no version before the one that runs; ${retained}`
-      : `--to must be the beginning of one version of ${name}, got ${JSON.stringify(tag)}; ${retained}`,
+      : `--to must be the beginning of one version of ${name}, or a commit that releases lists, got ${JSON.stringify(tag)}; ${retained}`,
+  );
+}
+
+/** The versions whose tag or digest begins with a text. */
+export function versionsNamed({ versions }: FolderImage, text: string): ImageVersion[] {
+  return versions.filter(
+    ({ tag, image }) => tag.startsWith(text) || image.includes(`@sha256:${text.replace("sha256:", "")}`),
   );
 }
 

@@ -94,3 +94,39 @@ it("rollback exits with 1 if a master has missed it", async () => {
     stderr: expect.stringContaining("not reached: master-2"),
   });
 });
+
+describe("rollback to a commit", () => {
+  const [OLD_WEB, NEW_WEB, GONE] = ["3", "4", "5"].map(
+    (digit) => `cdktf-mesos.local/web:${digit.repeat(16)}`,
+  );
+  const release = (digit: string, isDirty: boolean, images: Record<string, string | undefined>) => {
+    const [time, commit] = [parseInt(digit, 16), { id: digit.repeat(40), isDirty, subject: "", time: 0 }];
+    const tasks = Object.entries(images).map(([name, image]) => ({ name, image, time, commit }));
+    return { id: `${digit}${isDirty}`, time, action: "deploy", tasks };
+  };
+  const releases = [
+    release("a", false, { web: GONE }),
+    release("b", false, { report: OLD, web: OLD_WEB }),
+    release("b", true, { report: OLD, web: NEW_WEB }),
+  ];
+  const users = Object.entries({ report: NEW, web: NEW_WEB }).map(([name, image]) => {
+    return { name, isJob: true, image, declared: image, generation: "20260201000000" };
+  });
+  const earlier = [OLD, OLD_WEB].map((image) => ({ image, generation: "20260101000000" }));
+
+  it.each([
+    ["--to bbbbbbb", /^report has version 1+ .*\nweb has version 3+ /],
+    ["web --to bbbbbbb-dirty", /^web has version 4+ /],
+    ["web --to aaaaaaa", /no longer keeps .*git checkout aaaaaaa && npx cdktf-mesos deploy --allow-older/],
+    ["web --to ccccccc", /or a commit that releases lists, got "ccccccc"/],
+  ])("%s", async (words, output) => {
+    sandbox.command(
+      "ssh",
+      `${BEGINS}; ${servesApi(`${GENERATION} images*) echo '${JSON.stringify({ earlier, users, failed: [], same: [] })}' ;;
+        releases*) echo '${JSON.stringify({ base: [], releases, ancestries: [] })}' ;;`)}`,
+    );
+    const { stdout, stderr } = await sandbox.run(commandScript(`rollback ${words}`), []);
+
+    expect(stdout || stderr).toMatch(output);
+  });
+});

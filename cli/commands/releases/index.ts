@@ -1,20 +1,11 @@
 import { Command, Option } from "commander";
 import { cluster } from "../../../client/cluster/chosen-cluster";
-import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
-import { machineName } from "../../../client/cluster/machine-names";
-import { historyInScope } from "../../../client/cluster/environment-scope";
-import { mastersOf } from "../../../client/cluster/launcher";
+import { fetchHistory } from "../../../client/cluster/releases/history";
 import { serviceNames } from "../../../client/cluster/service-names";
 import { localTime } from "../../../client/terminal/past-time";
 import { COMMAND, print, warn } from "../../../client/terminal/print";
 import { commitWord, type History, type LiveTask } from "../../../lib/contracts/release-format";
-import {
-  changesVersions,
-  liveAt,
-  mergedHistory,
-  servingAt,
-  versionsIn,
-} from "../../../machines/protocol/release-history";
+import { changesVersions, liveAt, servingAt, versionsIn } from "../../../machines/protocol/release-history";
 import { clusterHelp } from "../../command-line/help";
 import { pastTime, wholeNumber } from "../../command-line/parsers";
 import { checkPeriod } from "../../command-line/period";
@@ -51,7 +42,8 @@ recorded, because it may have a password.
   tasks            the services and jobs that it concerns, each with name, time,
                    image, digest, commit, project, isRemoved and isRolledBack.
                    servedAt is the time of an update's first healthy replica,
-                   or null if it has had none
+                   or null if it has had none. ignoredFiles are the deployed
+                   files that git ignores
   kept             the names of those that a deploy has found up to date
 
 With --at, it has an entry as in tasks for each service and job, with the
@@ -87,18 +79,6 @@ export const command: Command = new Command("releases")
     else printVersions(history, names, options.at, options);
   });
 checkPeriod(command);
-
-/** @throws Error if no master answers */
-async function fetchHistory(deployed: DeployedCluster): Promise<History> {
-  const responses = await mastersOf(deployed).each("releases", {});
-  const failures = responses.flatMap(({ host, error }) =>
-    error ? `${machineName(deployed, host)}: ${error.message}` : [],
-  );
-  if (failures.length === responses.length)
-    throw new Error(`no master could be queried: ${failures.join("; ")}`);
-  failures.forEach((failure) => warn(failure));
-  return historyInScope(deployed, mergedHistory(responses.flatMap(({ result }) => result ?? [])));
-}
 
 /** The history also has services that were removed. @throws Error if a name is unknown */
 function namesIn(history: History, typed: readonly string[]): string[] {
