@@ -39,3 +39,31 @@ describe("an external volume", () => {
     );
   });
 });
+
+describe("a folder of the host", () => {
+  const mounting = (source: string, props: Partial<ComposeApplicationProps> = {}) =>
+    taskInfo(
+      declare(`services: { db: { image: app:1, volumes: ["${source}:/data"] } }`, {}, props).spec("db"),
+      "db-1",
+    );
+
+  it.each([
+    ["/srv/pgdata", "'sudo tar -cC / ./srv/pgdata/.'", "blog-data:/host"],
+    ["~/pgdata", "'sudo tar -cC ~ ./pgdata/.'", "blog-data:/host/~"],
+  ])("like %s must be copied if the agent has files there", (source, pack, target) => {
+    const info = mounting(source);
+
+    expect(filled(info)?.replaces).toBe(source);
+    expect(volumeRefusal(info, "Command exited with status 33")).toContain(
+      `npx cdktf-mesos ssh AGENT ${pack} | npx cdktf-mesos cp --archive --volume - ${target}`,
+    );
+  });
+
+  it("may start empty with consent, as a folder of the application may", () => {
+    const services = { db: { mounts: { "/data": ComposeMount.VOLUME } } };
+
+    expect(
+      [mounting("/srv/pgdata", { services }), mounting("./host/x")].map((one) => filled(one)?.replaces),
+    ).toEqual([undefined, undefined]);
+  });
+});

@@ -13,7 +13,7 @@ upload() { for name; do put "$D/$name"; done; chgrp -R 65500 $D; }
 fill() {
   local except=''; for name in "\${@:5}"; do except+=\${except:+,}\\"$name\\"; done
   $AGENT/mesos-containerizer fill-volumes "$(printf '{"image":"%s","followsLinks":true,"mounts":[{"path":"%s","subPath":"%s","fill":"%s","except":[%s]%s}]}' \\
-    "\${4:-}" "$1" "$2" "$3" "$except" "\${MUST_EXIST:+,\\"mustExist\\":true}")"
+    "\${4:-}" "$1" "$2" "$3" "$except" "\${MUST_EXIST:+,\\"mustExist\\":true}\${HOST:+,\\"replaces\\":\\"$HOST\\"}")"
 }
 volume() { printf '{"path":"%s","folder":"%s","subPath":"/%s","isBind":true%s}' "$1" "$data" "\${2:-d}" "\${3:+,\\"isReadOnly\\":true}"; }
 launch() (
@@ -53,6 +53,22 @@ it("an external volume is refused until its folder exists, and may then be empty
 });
 
 describe("a bind", () => {
+  it("of a host's folder with files is refused until the volume has a copy", () => {
+    const start = "HOST=$PWD/pg fill /app host/srv/pg never && echo started || echo $?";
+
+    expect(run(`put pg/base/1; ${start}; ls -A $data/host; put $data/host/srv/pg/base/1; ${start}`)).toBe(
+      "33 started",
+    );
+    expect(run(`put disk/1; ln -s disk pg; ${start}`)).toBe("33");
+    expect(run(`mkdir -p pg/lost+found; ${start}; put pg/later; ${start}`)).toBe("started started");
+  });
+
+  it("looks for ~ in all home folders", () => {
+    const script =
+      "mount -t tmpfs tmpfs /home; put /home/ann/pg/1; HOST='~/pg' fill /app 'host/~/pg' never || echo $?; ls $data/host";
+    expect(run(script)).toBe("33 ~");
+  });
+
   it("hides the files of the image", () => {
     expect(run("put image/app/a; fill /app d never; find $D")).toBe("volume-1/data/d");
   });

@@ -34,6 +34,8 @@ export interface FilledMount {
   readonly except?: readonly string[];
   /** Whether its `subPath` must not be created. */
   readonly mustExist?: true;
+  /** The path of a host that it replaces, perhaps from `~`. If the agent has files there, its `subPath` must exist too. */
+  readonly replaces?: string;
   /** Whether the task writes to it, and no other replica does. */
   readonly isGuarded?: true;
 }

@@ -73,7 +73,7 @@ export class VolumeBinds {
     if (!bind.isOwn && !this.binds.some((one) => one.given === ComposeMount.UPLOAD && contains(one, bind)))
       return empty(
         "warning",
-        `is on the host, so a folder in the volume takes its place, and starts empty; to upload it from this computer, write ${choiceLine(bind, "UPLOAD")}`,
+        `is on the host, so a folder in the volume takes its place. If the server has files there, the service starts only after you have copied them; to start empty, write ${choiceLine(bind, "VOLUME")}, or ComposeMount.UPLOAD there to upload it from this computer`,
       );
     try {
       const upload = this.uploads.get(bind.folder) ?? this.planUpload(bind);

@@ -9,6 +9,7 @@ import {
   type FillRequest,
   problemOf,
 } from "../../../lib/contracts/fill-request";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import {
   IMAGE_VOLUMES_PATH,
   imageOf,
@@ -44,6 +45,13 @@ function inFillOrder({ container }: TaskInfo): Mount[] {
   return (container.volumes ?? []).toSorted((a, b) => (a.sub_path?.length ?? 0) - (b.sub_path?.length ?? 0));
 }
 
+/** The path of the host whose place a Compose service's mount takes. With `ComposeMount.VOLUME`, it is filled from the image, and has none. */
+function replacedPath({ sub_path = "", fill }: Mount): string | undefined {
+  return fill === "never" && sub_path.startsWith("host/")
+    ? sub_path.replace(/^host(?:\/(?=~(?:\/|$)))?/, "")
+    : undefined;
+}
+
 /** The task that checks the paths of another one's volumes, and fills empty ones. It has the same labels, so reports list it as an attempt. */
 export function fillDefinition(task: TaskId, definition: TaskInfo, guard?: DataGuard): Partial<TaskInfo> {
   const { agent_id, resources, labels, container } = definition;
@@ -58,6 +66,7 @@ export function fillDefinition(task: TaskId, definition: TaskInfo, guard?: DataG
     fill: mount.fill ?? (own.some((resource) => isOfVolume(mount.host_path, resource)) ? "own" : "shared"),
     except: mount.except,
     mustExist: mount.must_exist,
+    replaces: replacedPath(mount),
     isGuarded: (guard && isGuarded(mount)) || undefined,
   }));
   const request: FillRequest = {
@@ -100,10 +109,7 @@ export function volumeRefusal(definition: TaskInfo, message = ""): string | unde
   const volume = refused && inFillOrder(definition)[refused.index];
   if (refused === undefined || volume === undefined) return undefined;
   const problem = {
-    subPath: volume.must_exist
-      ? `is external, and has no folder on the cluster yet; to start empty, remove 'external' from the file. Otherwise copy its data, and deploy again: ` +
-        `npx cdktf-mesos cp --archive --volume FOLDER ${volume.host_path?.split("/").slice(-2)[0]}:/${volume.sub_path}`
-      : `has a file or a symbolic link where its 'subPath' ${JSON.stringify(volume.sub_path)} needs a folder; remove that, or name another folder`,
+    subPath: folderProblem(volume),
     path:
       volume.fill === "never" && volume.is_bind
         ? "is a file in the image and a folder in the volume, or the reverse; a missing source becomes a folder, so create the file and deploy again"
@@ -111,6 +117,23 @@ export function volumeRefusal(definition: TaskInfo, message = ""): string | unde
     lost: `has lost its data or its disk, so its agent lacks ${volume.host_path}; see: npx cdktf-mesos status`,
   }[refused.problem];
   return `the volume at ${JSON.stringify(volume.container_path)} ${problem}`;
+}
+
+function folderProblem(mount: Mount): string {
+  const [name, replaced] = [mount.host_path?.split("/").slice(-2)[0], replacedPath(mount)];
+  if (replaced !== undefined) {
+    const [, top = "", path = ""] = /^(~?)\/?(.*)$/s.exec(replaced) ?? [];
+    const pack = `sudo tar -cC ${top || "/"} ${shellWord(`./${path}/.`)}`;
+    return (
+      `would start empty, although its agent has files in ${replaced}. To start without them, give the service ` +
+      `mounts: { ${JSON.stringify(mount.container_path)}: ComposeMount.VOLUME }. Otherwise stop what uses them, copy them, and deploy again: ` +
+      `npx cdktf-mesos ssh AGENT ${shellWord(pack)} | npx cdktf-mesos cp --archive --volume - ${name}:${top ? "/host/~" : "/host"}`
+    );
+  }
+  return mount.must_exist
+    ? `is external, and has no folder on the cluster yet; to start empty, remove 'external' from the file. Otherwise copy its data, and deploy again: ` +
+        `npx cdktf-mesos cp --archive --volume FOLDER ${name}:/${mount.sub_path}`
+    : `has a file or a symbolic link where its 'subPath' ${JSON.stringify(mount.sub_path)} needs a folder; remove that, or name another folder`;
 }
 
 /** The definition as Mesos gets it: without the mounts, if the wrapper must make them. */

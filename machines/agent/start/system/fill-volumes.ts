@@ -42,7 +42,7 @@ function prepare(
   image: Root,
   request: FillRequest,
 ): MountProblem | undefined {
-  const { subPath, fill, mustExist } = mount;
+  const { subPath, fill, mustExist, replaces } = mount;
   const [data, mark] = [new Root(`${volume}/data`), `${volume}/${FILLED}`];
   noteFreshStart(volume, subPath);
   const path = attempt(() => image.resolve(mount.path));
@@ -57,9 +57,9 @@ function prepare(
   // The mark tells a new volume from one that has lost its data.
   if (fs.existsSync(mark) && !fs.existsSync(data.folder)) return "lost";
   fs.mkdirSync(data.folder, { recursive: true });
-  if (mustExist && subPath !== "" && !found?.isDirectory()) {
+  if (subPath !== "" && !found?.isDirectory() && (mustExist || (replaces && hostHasFiles(replaces)))) {
     // The command cp needs the folder above its target.
-    if (subPath.includes("/")) data.walk(subPath.replace(/\/.*/s, ""), "folder", true);
+    if (subPath.includes("/")) data.walk(subPath.replace(/^(host\/~(?=\/)|[^/]+).*/s, "$1"), "folder", true);
     return "subPath";
   }
   const folder = data.walk(subPath, "folder", true);
@@ -75,6 +75,16 @@ function prepare(
     fs.writeFileSync(mark, "");
   }
   return undefined;
+}
+
+/** Docker would mount these files, so a task must not start empty beside them. The user whose home was meant is not known. */
+function hostHasFiles(path: string): boolean {
+  const homes = () => [
+    "/root",
+    ...(attempt(() => fs.readdirSync("/home")) ?? []).map((name) => `/home/${name}`),
+  ];
+  const paths = /^~(?:\/|$)/.test(path) ? homes().map((home) => home + path.slice(1)) : [path];
+  return paths.some((one) => fs.existsSync(one) && hasFiles(fs.realpathSync(one, "buffer")));
 }
 
 function mayBeFolder(image: Root, path: string): boolean {
