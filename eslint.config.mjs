@@ -47,7 +47,7 @@ const LAYERS = {
     "sock-shop",
     "app",
   ],
-  "lib/task": ["volumes", "placement", "properties", "definition", "images", "."],
+  "lib/task": ["inputs", "volumes", "placement", "properties", "definition", "images", "."],
   "lib/workloads": ["image-volumes", "roles", "jobs", "."],
   "lib/access": ["firewall", "routes", "exposure"],
   "lib/cluster": ["live-cluster-rules", "common", "imported", "aws", "hosts", "balancers", "environments"],

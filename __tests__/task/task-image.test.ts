@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { App, Testing, TerraformStack, Token } from "cdktf";
 
 import { type FolderImageOptions, MesosJob, MesosTask, TaskImage } from "../../lib";
-import { DockerIgnore } from "../../lib/task/images/docker-ignore";
+import { DockerIgnore } from "../../lib/contracts/docker-ignore";
 import { SAVED_TEXTS } from "../support/saved-texts";
 import { importedCluster, testStack, warningsOf } from "../support/stacks";
 import type { Block } from "../support/template";

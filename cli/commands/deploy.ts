@@ -1,5 +1,6 @@
 import { type Command, Option } from "commander";
 import { APPLY_HELP, applying, planCommand, STACK_HELP } from "../command-line/deploy-options";
+import { ALLOW_MISSING_VARIABLE } from "../../lib/contracts/checkout-format";
 import { ALLOW_OLDER_VARIABLE } from "../../lib/contracts/release-format";
 import { COMMAND } from "../../client/terminal/print";
 
@@ -35,6 +36,11 @@ export const command: Command = planCommand("deploy")
     `deploy a commit that is older than the live one; the same as ${ALLOW_OLDER_VARIABLE}=true`,
   )
   .on("option:allow-older", () => (process.env[ALLOW_OLDER_VARIABLE] = "true"))
+  .option(
+    "--allow-missing",
+    `deploy although the checkout lacks a submodule or a git-ignored file; the same as ${ALLOW_MISSING_VARIABLE}=true`,
+  )
+  .on("option:allow-missing", () => (process.env[ALLOW_MISSING_VARIABLE] = "true"))
   .addOption(new Option("--for-run").hideHelp())
   .addHelpText("after", HELP)
   .action(applying(() => (require("../deploy/deploy") as typeof import("../deploy/deploy")).deploy));

@@ -12,6 +12,7 @@ import { stackFolder } from "../../client/stacks/stack-files";
 import { COMMAND, print } from "../../client/terminal/print";
 import { recordChange } from "../../client/cluster/releases/record";
 import { newSignature, readCheckout, withCommits } from "../../client/cluster/releases/checkout";
+import { missingInputsRefusal, readInputs } from "../../client/cluster/releases/missing-inputs";
 
 const HELP = `
 A deploy uploads by itself, so you need this command mainly to settle conflicts.
@@ -45,13 +46,17 @@ async function upload(project: DeployedProject, overwrite: readonly string[]): P
     throw new Error(`the stack ${project.stack} uploads no files into a deployed volume`);
   const manifests = uploads.map(({ manifest }) => manifest);
   const places = overwrite.map((given) => uploadLocation(given, manifests));
+  const folders = Object.fromEntries(manifests.map(({ name, source }) => [name, source]));
+  const by = withCommits(newSignature(), readCheckout(project.folder, { project: ".", folders }));
+  for (const stack of stacks) {
+    const refusal = missingInputsRefusal(readInputs(stackFolder(project.folder, stack), project.folder), []);
+    if (refusal !== undefined) throw new Error(refusal);
+  }
   for (const { manifest, host, directory } of uploads) {
     const own = places.filter(({ upload }) => upload === manifest).map(({ inVolume }) => inVolume);
     if (own.length > 0 || places.length === 0)
       await new UploadSession(cluster, host, directory, own).upload();
   }
-  const folders = Object.fromEntries(manifests.map(({ name, source }) => [name, source]));
-  const by = withCommits(newSignature(), readCheckout(project.folder, { project: ".", folders }));
   const detail =
     overwrite.length > 0 ? `--overwrite ${overwrite.join(" ")}` : manifests.map(({ name }) => name).join(" ");
   await recordChange(cluster, { action: "upload", detail, by });

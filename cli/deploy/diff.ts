@@ -75,7 +75,7 @@ async function diffStacks(session: Session, choice: Choice, options: DiffOptions
     else {
       await showPlan(planned, options);
       if (planned.origin?.refusal !== undefined)
-        print(`${stack.name}: deploy would refuse this older commit, unless you add --allow-older`);
+        print(`${stack.name}: deploy would refuse this plan, because ${planned.origin.refusal}`);
       if (after.length > 0) print(`${stack.name}: a deploy of ${others} may change this plan`);
     }
   }

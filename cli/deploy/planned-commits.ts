@@ -4,10 +4,12 @@ import { ownOutputs } from "../../client/cluster/outputs/cluster-outputs";
 import {
   type Checkout,
   inMemory,
+  isInGit,
   type Memo,
   readCheckout,
   repositoriesOf,
 } from "../../client/cluster/releases/checkout";
+import { readInputs } from "../../client/cluster/releases/missing-inputs";
 import { evaluateCommits } from "../../client/cluster/releases/older-commit";
 import { readProject, stackFolder } from "../../client/stacks/stack-files";
 import { type Block, provisionerInput } from "../../client/stacks/template";
@@ -53,7 +55,7 @@ export async function plannedCommits(
     const names = [...own, ...leaving.map(({ name }) => name)];
     const output = outputs.find(({ name }) => name === cluster);
     const { successions, ...decision } = evaluateCommits(
-      checkout,
+      { ...checkout, inputs: checkout.inputs && readInputs(folder, checkout.inputs.project, own) },
       await query(output, folder)("live-commits", { names }),
     );
     const commits = repositoriesOf(checkout).map(({ folder: top, commit }) => ({
@@ -76,7 +78,7 @@ export async function plannedCommits(
 /**
  * The same check for a command that applies the stacks in several phases, before the first one.
  *
- * @throws Error if the commit of a stack is older than the live one
+ * @throws Error if the commit of a stack is older than the live one, or its checkout is incomplete
  */
 export async function refuseOlderCommits(project: string, cluster: DeployedCluster): Promise<void> {
   const memo = inMemory();
@@ -94,7 +96,7 @@ export async function refuseOlderCommits(project: string, cluster: DeployedClust
 function checkoutIn(block: Block | undefined, folder: string, memo: Memo): Checkout | undefined {
   const sources = provisionerInput(block, "record-release")?.sources;
   const checkout = sources && readCheckout(folder, unescaped(sources), memo);
-  return checkout && repositoriesOf(checkout).length > 0 ? checkout : undefined;
+  return checkout && isInGit(checkout) ? checkout : undefined;
 }
 
 /** The texts in a stack are templates. */

@@ -1,4 +1,4 @@
-import { dirname, resolve } from "node:path";
+import { dirname, relative, resolve } from "node:path";
 import type { Construct } from "constructs";
 import { HostCluster } from "../cluster/hosts/host-cluster";
 import { TaskRegistry } from "../deployment/task-registry";
@@ -32,6 +32,8 @@ import type { VariableUse } from "./reading/used-variables";
 import { type OutlinedService, outlineOf } from "./service-outline";
 import { guestOn } from "../private/environments";
 import { statsOf } from "../private/file-kind";
+import { takenBy } from "../contracts/docker-ignore";
+import type { DeployedSource } from "../task/inputs/deployed-source";
 import { SecretSources } from "../private/secret-sources";
 
 /** The plan for an application, made from its files and its properties. */
@@ -41,6 +43,8 @@ export interface ApplicationPlan {
   readonly folder: string;
   /** Folder of its first file, whose commit a deploy records. */
   readonly composeFolder: string;
+  /** The overrides that Compose adds to the files of a folder if they exist. */
+  readonly overrides: readonly DeployedSource[];
   readonly services: readonly ServiceWithPorts[];
   /** These and the services of other profiles, for the command `run`. */
   readonly outline: readonly OutlinedService[];
@@ -94,13 +98,12 @@ export function applicationPlan(
   };
   const planned = read ? planWithPorts(withSharedBuilds(read, settings, found), settings, found, props) : [];
   const services = withDataFolders(planned, props.dataFolders);
-  reportClusterLimits(services, props);
-  for (const { service } of services)
-    requireRoles(scope, service, () => TaskRegistry.of(props.cluster).agents);
+  reportClusterLimits(scope, services, props);
   return {
     applicationName,
     folder,
     composeFolder,
+    overrides: overridesIn(source.files, read?.files),
     services,
     catalog,
     outline: read ? outlineOf(read, services, props, applicationName) : [],
@@ -133,6 +136,16 @@ function sourceOf(
   return { source, composeFolder };
 }
 
+function overridesIn(given: readonly string[], read: readonly string[] = []): DeployedSource[] {
+  const rules = [["*", "!compose.override.y*ml", "!docker-compose.override.y*ml"]];
+  const takes = takenBy(rules);
+  const filesIn = (folder: string) =>
+    read.map((file) => relative(folder, file)).filter((file) => takes(file));
+  return given
+    .filter((path) => folderOf(path) === path)
+    .map((path) => ({ path, files: filesIn(path), rules, takes }));
+}
+
 function folderOf(path: string): string {
   return statsOf(path)?.isDirectory() ? path : dirname(path);
 }
@@ -141,10 +154,15 @@ function hasData({ imageVolumes, mounts }: PlannedService): boolean {
   return Boolean(imageVolumes) || mounts.some(({ kind }) => kind === ComposeMount.VOLUME);
 }
 
-function reportClusterLimits(services: PlannedService[], { cluster }: ComposeApplicationProps): void {
+function reportClusterLimits(
+  scope: Construct,
+  services: PlannedService[],
+  { cluster }: ComposeApplicationProps,
+): void {
   if (!(cluster instanceof HostCluster)) reportMailServers(services);
   if (!cluster._registry.fixedAddresses)
     for (const { service, isJob } of services) if (!isJob) reportMissingAddress(service);
+  for (const { service } of services) requireRoles(scope, service, () => TaskRegistry.of(cluster).agents);
 }
 
 function planWithPorts(

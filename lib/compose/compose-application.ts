@@ -18,6 +18,7 @@ import { serviceData } from "./live-rules/service-data";
 import { unusedKeys } from "./planning/data-folders";
 import { findingLines, type Level, printable } from "./reading/findings";
 import { OutlineComment } from "./service-outline";
+import { CheckoutInputs } from "../deployment/checkout-inputs";
 import { byProminence, firstUrl } from "../deployment/urls";
 import { preserveApplicationName, preservePath } from "../private/rename-guard";
 
@@ -110,6 +111,7 @@ function preserveLiveData(
 ): void {
   const registry = TaskRegistry.of(cluster);
   preserveVariables(registry, scope, plan);
+  for (const { service } of plan.services) CheckoutInputs.add(scope, service.taskName, plan.overrides);
   for (const planned of plan.services)
     DataRecord.of(registry).services.set(planned.service.taskName, {
       ...serviceData(planned, volume, plan.variables),

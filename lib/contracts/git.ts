@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { exists } from "./existence";
+import { succeeds } from "./attempt";
 
 const TIMEOUT_SEC = 120;
 
@@ -22,8 +22,8 @@ export function gitEnvironment(): NodeJS.ProcessEnv {
  *
  * @throws Error with git's reason, if it fails
  */
-export function git(folder: string, args: readonly string[]): string {
-  return run(folder, args, [0]) as string;
+export function git(folder: string, args: readonly string[], input?: string): string {
+  return run(folder, args, [0], input) as string;
 }
 
 /** The same for a command that exits with 1 to say no, as `check-ignore` does. The result is undefined then. */
@@ -69,7 +69,8 @@ export function workTreeAround(path: string): string | undefined {
 
 /** The nearest folder with a `.git`, without asking git. An empty one is only a mount point or a leftover. */
 export function folderWithGit(path: string): string | undefined {
-  if (!exists(`${path}/.`)) return folderWithGit(dirname(path));
+  // A folder that you may not enter, such as the data of a container, belongs to the repository around it.
+  if (!succeeds(() => fs.statSync(`${path}/.`))) return folderWithGit(dirname(path));
   const ceilings = gitEnvironment().GIT_CEILING_DIRECTORIES?.split(":") ?? [];
   for (let folder = fs.realpathSync(path); ; folder = dirname(folder)) {
     const stats = fs.lstatSync(join(folder, ".git"), { throwIfNoEntry: false });
@@ -91,4 +92,9 @@ export function ignoredAmong(folder: string, paths: readonly string[]): string[]
 export function trackedAt(folder: string, path: string): string[] {
   const output = git(folder, ["ls-files", "-z", "--recurse-submodules", "--", `:(literal)${path}`]);
   return output.split("\0").filter(Boolean);
+}
+
+/** A partial clone fails at `cat-file -e`, because it may not fetch the commit. With `--missing`, git does not try. */
+export function hasCommit(folder: string, id: string): boolean {
+  return git(folder, ["rev-list", "--missing=allow-any", "--ignore-missing", "--no-walk", id, "--"]) !== "";
 }

@@ -37,6 +37,8 @@ export interface Origin {
   readonly commit?: Commit;
   /** That of the project, if it is another repository. */
   readonly project?: Commit;
+  /** The files that a task has got although git ignores them, as in `TaskInputs`. */
+  readonly ignoredFiles?: readonly string[];
 }
 
 /** Lets a clone that has never fetched a commit see that its own is older. */

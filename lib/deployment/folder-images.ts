@@ -91,8 +91,8 @@ export class FolderImages extends Construct {
   }
 
   /** The folder from which an image is built, if it is one of these. */
-  public folderOf(image: string): string | undefined {
-    return this.find(image)?.plan.folder;
+  public sourceOf(image: string): ImagePlan["used"] | undefined {
+    return this.find(image)?.plan.used;
   }
 
   /** Notes that a service or job runs an image, if it is one of these. */

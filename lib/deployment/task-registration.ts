@@ -20,12 +20,13 @@ import type { CompleteTask } from "../task/properties/task-rules";
 import { ApplicationUpdate } from "./application-update";
 import { Applications } from "./applications";
 import { warnOfAwsMistakes } from "./aws-warnings";
+import { CheckoutInputs } from "./checkout-inputs";
 import { TaskRegistry } from "./task-registry";
 import { preparationsOf, waitFor } from "./preparations";
 import { childOf } from "../private/shared-children";
 import { type TaskSpec } from "../contracts/task-spec";
 import { awaitedBy } from "../task/properties/task-link";
-import { useUploads } from "../task/volumes/uploads/upload-users";
+import { uploadsOf, useUploads } from "../task/volumes/uploads/upload-users";
 import { awaitSecretValues } from "./stored-secrets";
 import { limitSecrets } from "./terraform-secrets";
 
@@ -58,10 +59,10 @@ export function declareTask(
   registry.teardown.add(task.taskName, isJob);
   registry.folderImages?.addTask(task.image, task.taskName);
   registry.files.requireGate();
-  registry.release.add(
-    task.taskName,
-    registry.folderImages?.folderOf(task.image) ?? ApplicationUpdate.of(scope)?.folder,
-  );
+  const built = registry.folderImages?.sourceOf(task.image);
+  registry.release.add(task.taskName, built?.path ?? ApplicationUpdate.of(scope)?.folder);
+  const uploaded = uploadsOf(task).map(({ upload }) => upload.source);
+  CheckoutInputs.add(scope, task.taskName, [built ?? [], task.archive?.sources ?? [], uploaded].flat());
   return [
     registry.teardown.services,
     ...registry.files.upload(),

@@ -48,11 +48,21 @@ export function versionsIn(
     .sort((one, other) => one.part.time - other.part.time);
   for (const { release, part } of parts) {
     const { id, action, person, stack } = release;
-    const { time, commit, project } = part;
+    const { time, commit, project, ignoredFiles } = part;
     const tasks = "names" in part ? part.names.flatMap((name) => latest.get(name) ?? []) : [part];
     for (const task of tasks) {
       const stackNow = stack ?? latest.get(task.name)?.stack;
-      const next = { ...task, time, commit, project, release: id, action, person, stack: stackNow };
+      const next = {
+        ...task,
+        time,
+        commit,
+        project,
+        ignoredFiles,
+        release: id,
+        action,
+        person,
+        stack: stackNow,
+      };
       latest.set(task.name, next);
       all.push(next);
     }

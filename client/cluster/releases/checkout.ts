@@ -11,6 +11,7 @@ import {
   type Sources,
 } from "../../../lib/contracts/release-format";
 import { userName } from "../../terminal/user-name";
+import { type Inputs, readInputs } from "./missing-inputs";
 import { readRepository, type Repository, shortLine, workTreeOf } from "./repository";
 
 /** The repositories of a stack's `Sources`. */
@@ -18,6 +19,7 @@ export interface Checkout {
   readonly project?: Repository;
   /** By the names of the services and jobs. One whose folder is not in git has that of the project. */
   readonly tasks: ReadonlyMap<string, Repository | undefined>;
+  readonly inputs?: Inputs;
 }
 
 /** Remembers the result of `read` under a key. */
@@ -45,7 +47,8 @@ export function readCheckout(stackFolder: string, sources: Sources, memo: Memo =
   const tasks = Object.entries(sources.folders).map(
     ([name, one]) => [name, repositoryOf(one) ?? project] as const,
   );
-  return { project, tasks: new Map(tasks) };
+  const inputs = readInputs(stackFolder, projectFolder, Object.keys(sources.folders));
+  return { project, tasks: new Map(tasks), inputs };
 }
 
 /** Each repository of a checkout once, those of applications first. */
@@ -54,8 +57,22 @@ export function repositoriesOf({ project, tasks }: Checkout): Repository[] {
   return [...new Map(all.map((one) => [one.folder, one])).values()];
 }
 
+/** Whether a guard has anything to check. Without git, it has not. */
+export function isInGit(checkout: Checkout): boolean {
+  return repositoriesOf(checkout).length > 0 || Boolean(checkout.inputs?.byTask.size);
+}
+
+/** The origin of one service or job. */
+export function originOfTask(checkout: Checkout, name: string): Origin {
+  const ignored = checkout.inputs?.byTask.get(name)?.ignored;
+  return {
+    ...originOf(checkout, checkout.tasks.get(name)),
+    ignoredFiles: ignored?.length ? ignored : undefined,
+  };
+}
+
 /** The commits of an application in this checkout. */
-export function originOf({ project }: Checkout, application: Repository | undefined): Origin {
+function originOf({ project }: Checkout, application: Repository | undefined): Origin {
   return {
     commit: application?.commit,
     project: project?.folder === application?.folder ? undefined : project?.commit,
@@ -70,7 +87,10 @@ export function newSignature(folder = process.cwd()): Signature {
 /** Adds the commits of a checkout to a signature. */
 export function withCommits(signature: Signature, checkout: Checkout): Signature {
   const all = repositoriesOf(checkout);
-  return { ...signature, ...originOf(checkout, all[0]), ancestries: all.map(({ ancestry }) => ancestry) };
+  const [only, ...others] = checkout.tasks.keys();
+  const origin =
+    only !== undefined && others.length === 0 ? originOfTask(checkout, only) : originOf(checkout, all[0]);
+  return { ...signature, ...origin, ancestries: all.map(({ ancestry }) => ancestry) };
 }
 
 /** In CI, the person is the one who has started the job. Nobody checks the name: it is a record, and no proof. */

@@ -1,4 +1,4 @@
-/** The guard against a deploy from an outdated clone. Our commands call it with their plan, a plain apply in its first provisioner. */
+/** The guard against a deploy from an outdated or incomplete clone. Our commands call it with their plan, a plain apply in its first provisioner. */
 import {
   ALLOW_OLDER_VARIABLE,
   ANCESTOR_DIGITS,
@@ -10,6 +10,7 @@ import type { LiveCommits } from "../../../machines/protocol/requests/releases";
 import { localTime } from "../../terminal/past-time";
 import { printable } from "../../terminal/text";
 import { type Checkout, newSignature, repositoriesOf } from "./checkout";
+import { missingInputsRefusal } from "./missing-inputs";
 import { type Relation, relationTo, type Repository } from "./repository";
 
 /** A live commit, and the repository whose commit would take its place. */
@@ -40,9 +41,14 @@ export function evaluateCommits(checkout: Checkout, responses: readonly LiveComm
   const isAllowed = ({ commit }: Repository): boolean =>
     process.env[ALLOW_OLDER_VARIABLE] === "true" || live.returned.includes(commit.id);
   const refused = successions.filter((one) => one.relation === "older" && !isAllowed(one.repository));
+  // A folder that its repository ignores is not in git, so a deleted file says nothing there.
+  const inGit = live.tasks.filter(({ name }) => checkout.tasks.get(name) !== undefined);
   return {
     successions,
-    refusal: refused.length === 0 ? undefined : refusalText(refused),
+    refusal:
+      refused.length > 0
+        ? refusalText(refused)
+        : checkout.inputs && missingInputsRefusal(checkout.inputs, inGit),
     warnings: successions.flatMap((one) => warningOf(one) ?? []),
   };
 }

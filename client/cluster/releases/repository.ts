@@ -2,7 +2,7 @@
 import * as fs from "node:fs";
 import { relative } from "node:path";
 import { exists } from "../../../lib/contracts/existence";
-import { askGit, git, ignoredAmong, trackedAt, workTreeAround } from "../../../lib/contracts/git";
+import { askGit, git, hasCommit, ignoredAmong, trackedAt, workTreeAround } from "../../../lib/contracts/git";
 import {
   ANCESTOR_DIGITS,
   type Ancestry,
@@ -78,9 +78,4 @@ export function relationTo({ folder, commit, ancestry }: Repository, other: stri
   if (base === other) return "contains";
   if (base === commit.id) return "older";
   return ancestry.isShallow ? undefined : "apart";
-}
-
-/** A partial clone fails at `cat-file -e`, because it may not fetch the commit. With `--missing`, git does not try. */
-function hasCommit(folder: string, id: string): boolean {
-  return git(folder, ["rev-list", "--missing=allow-any", "--ignore-missing", "--no-walk", id, "--"]) !== "";
 }

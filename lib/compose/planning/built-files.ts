@@ -1,7 +1,7 @@
 /** Compares the mounts of a service with what its Dockerfile puts into the image. */
 import * as fs from "node:fs";
 import { join, posix, relative, resolve } from "node:path";
-import { DockerIgnore } from "../../task/images/docker-ignore";
+import { DockerIgnore } from "../../contracts/docker-ignore";
 import { type BuildStep, readDockerfile } from "../../task/images/dockerfile";
 import type { Service } from "../reading/model";
 import { type Bind } from "./bind-mounts";

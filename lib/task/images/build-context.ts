@@ -3,7 +3,7 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 import { exists } from "../../contracts/existence";
 import { type FileKind, kindOf } from "../../private/file-kind";
-import type { DockerIgnore } from "./docker-ignore";
+import type { DockerIgnore } from "../../contracts/docker-ignore";
 
 /** A file, link or folder that a build can see. */
 export interface ContextEntry {

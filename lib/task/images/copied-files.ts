@@ -4,8 +4,9 @@ import { basename, dirname, join, posix } from "node:path";
 import { attempt } from "../../contracts/attempt";
 import { isWithin, statsOf } from "../../private/file-kind";
 import { type Container, type Placement, workdirOf } from "../../private/web-folders";
-import { DockerIgnore } from "./docker-ignore";
+import { DockerIgnore } from "../../contracts/docker-ignore";
 import { type BuildStep, type DockerfileOptions, readDockerfile } from "./dockerfile";
+import { instructionsOf, listedWords } from "./dockerfile-syntax";
 
 /** The most stages in a row that copy from each other. A Dockerfile with a circle cannot be built anyway. */
 const MOST_STAGES = 4;
@@ -48,6 +49,18 @@ export function builtContainer(
     },
   );
   return { image, placements, texts: [dockerfile], command, workdir };
+}
+
+/** Lines as in `.dockerignore` that leave out what no stage of a Dockerfile copies. In doubt, they leave out nothing. */
+export function copyRules(dockerfile: string): string[] {
+  const sources = instructionsOf(dockerfile)
+    .filter(({ keyword, flags }) => (keyword === "COPY" || keyword === "ADD") && !flags.has("from"))
+    .flatMap((one) => listedWords(one).slice(0, -1))
+    .map((word) => posix.resolve("/", word).slice(1));
+  const mountsFolder = /--mount=(?!\S*type=(?:cache|secret|ssh|tmpfs))/.test(dockerfile);
+  // Without any source, the base image may copy the folder with ONBUILD.
+  const isKnown = sources.length > 0 && sources.every((path) => /^[^$"'\\[]+$/.test(path));
+  return isKnown && !mountsFolder ? ["*", ...sources.map((path) => `!${path}`)] : [];
 }
 
 /** The paths that a source of `COPY` stands for. Unlike in a shell, `*` matches hidden files too. */

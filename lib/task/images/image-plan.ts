@@ -19,7 +19,8 @@ import {
   scriptsWithCr,
 } from "./build-context";
 import { withoutSecrets } from "./context-secrets";
-import { DockerIgnore } from "./docker-ignore";
+import { copyRules } from "./copied-files";
+import { DockerIgnore, takenBy } from "../../contracts/docker-ignore";
 import { ImageStore } from "./image-store";
 import { exceptionsIn, secretRules, withoutPlans } from "./secret-files";
 import {
@@ -31,6 +32,8 @@ import {
   withOwnCache,
 } from "./secret-values";
 import type { FolderImageOptions, ImageFolder } from "./task-image";
+import { type DeployedSource, filesAmong } from "../inputs/deployed-source";
+import { whyMissing } from "../inputs/source-check";
 import { hasPlaceholder } from "../../private/placeholders";
 import { invalid } from "../../private/value-checks";
 import { statsOf } from "../../private/file-kind";
@@ -46,6 +49,8 @@ export interface ImagePlan {
   readonly productionTag?: string;
   readonly folder: string;
   readonly entries: readonly ContextEntry[];
+  /** The part of the folder that the Dockerfile may use. */
+  readonly used: DeployedSource;
   /** Content of the Dockerfile. */
   readonly dockerfile: string;
   /** For the `build` of Docker, podman and buildah. */
@@ -68,6 +73,9 @@ const OPTIONS: PropertyKinds<FolderImageOptions> = {
 /** Left out unless `.dockerignore` takes them in with `!`, because they change without a change of the code. */
 const IGNORED = [".git", "**/.DS_Store"];
 
+/** That of a submodule names the checkout. A build that gets the repository at the top needs these too. */
+const INNER_GIT = "**/.git";
+
 /** Checks the arguments of `TaskImage.fromFolder`, and reads the folder. */
 export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
   validateOptions(scope, source);
@@ -85,7 +93,7 @@ export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
   try {
     const dockerfile = options.dockerfileText ?? readText(file);
     const ignored = [...IGNORED, ...projectRules(scope, source, folder)];
-    const listed = listFiles(scope, folder, file, ignored, options.exclude ?? []);
+    const { patterns, ...listed } = listFiles(scope, folder, file, ignored, options.exclude ?? []);
     const build = { ...listed, folder, dockerfile, options, users: source.users };
     const entries = withoutSecrets(scope, { ...build, secrets: [...secrets, ...others] });
     warnOfLineEnds(scope, source.folder, scriptsWithCr(folder, entries));
@@ -97,7 +105,8 @@ export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
       ...secrets.map(({ id }) => id),
     ];
     const tag = sha256(JSON.stringify(input)).slice(0, 16);
-    return forEnvironment(scope, { name, store, tag, folder, entries, dockerfile, args, secrets });
+    const used = usedPart(folder, entries, patterns, copyRules(dockerfile));
+    return forEnvironment(scope, { name, store, tag, folder, entries, used, dockerfile, args, secrets });
   } catch (error) {
     if (error instanceof ValidationError) throw error;
     refuseUnreadable(scope, folder, file, error as NodeJS.ErrnoException);
@@ -108,6 +117,16 @@ export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
         (error as Error).message,
     );
   }
+}
+
+function usedPart(
+  path: string,
+  entries: readonly ContextEntry[],
+  ignoring: string[],
+  copying: string[],
+): DeployedSource {
+  const [rules, isCopied] = [[ignoring, copying], takenBy([copying])];
+  return { path, files: filesAmong(entries).filter((file) => isCopied(file)), rules, takes: takenBy(rules) };
 }
 
 /** Only `deploy --from` may bring an image that was built with one environment's secrets into another. */
@@ -191,7 +210,13 @@ function findFolder(scope: Construct, { project, folder }: ImageFolder): string 
   const original = isBelow ? undefined : originalProject(scope);
   const path = resolve(original ?? project, folder);
   if (statsOf(path)?.isDirectory()) return fs.realpathSync(path);
-  throw invalid(scope, "image", "be a folder", folder, `there is none at ${JSON.stringify(path)}`);
+  throw invalid(
+    scope,
+    "image",
+    "be a folder",
+    folder,
+    whyMissing(path) ?? `there is none at ${JSON.stringify(path)}`,
+  );
 }
 
 /** The project's own folder may have another name in each clone. */
@@ -210,7 +235,8 @@ function findDockerfile(scope: Construct, path: string, { folder, options }: Ima
     scope,
     "image",
     `must be a folder with a Dockerfile, got no ${JSON.stringify(names[0])} in ${JSON.stringify(folder)}; ` +
-      `write one in ${JSON.stringify(path)}, or give its path as 'dockerfile'`,
+      (whyMissing(resolve(path, names[0] as string)) ??
+        `write one in ${JSON.stringify(path)}, or give its path as 'dockerfile'`),
   );
 }
 
@@ -238,12 +264,15 @@ function listFiles(
   dockerfile: string,
   ignored: readonly string[],
   exclude: readonly string[],
-): { entries: ContextEntry[]; exceptions: string[] } {
+): { entries: ContextEntry[]; exceptions: string[]; patterns: string[] } {
   const file = ignoreFileOf(folder, dockerfile);
   const lines = file === undefined ? [] : readText(file).split(/\r?\n/);
+  const exceptions = exceptionsIn(lines);
+  const inner = exceptions.some((path) => /^\.git(?:\/|$)/.test(path)) ? [] : [INNER_GIT];
+  const patterns = [...inner, ...ignored, ...lines, ...exclude, ...IGNORE_FILES];
   let rules: DockerIgnore[];
   try {
-    rules = [new DockerIgnore([...ignored, ...lines, ...exclude, ...IGNORE_FILES]), ...secretRules(lines)];
+    rules = [new DockerIgnore(patterns), ...secretRules(lines)];
   } catch (error) {
     throw new ValidationError(
       scope,
@@ -252,7 +281,7 @@ function listFiles(
     );
   }
   const entries = listContext(folder, rules, fs.realpathSync(App.of(scope).outdir));
-  return { entries: withoutPlans(folder, entries, lines), exceptions: exceptionsIn(lines) };
+  return { entries: withoutPlans(folder, entries, lines), exceptions, patterns };
 }
 
 function warnOfLineEnds(scope: Construct, folder: string, [first, ...more]: readonly string[]): void {

@@ -2,7 +2,7 @@
 import * as fs from "node:fs";
 import { join } from "node:path";
 import type { ContextEntry } from "./build-context";
-import { DockerIgnore } from "./docker-ignore";
+import { DockerIgnore } from "../../contracts/docker-ignore";
 
 /** States and saved plans, with their backups and JSON forms, and the folders that hold copies of them. */
 const STATES = ["**/.terraform", "**/*.tfstate*", "**/*.tfplan*", "**/tfplan.json", ".rehearsal", ".lab"];

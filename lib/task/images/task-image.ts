@@ -85,7 +85,7 @@ export class TaskImage {
    *
    * These are left out by default:
    * - the project's folder if it lies within this one, and any `cdktf.out`
-   * - your program's `cdktf.out`, `.DS_Store`, and `.git`, `.rehearsal` and `.lab` at the top
+   * - your program's `cdktf.out`, `.DS_Store`, `.git`, and `.rehearsal` and `.lab` at the top
    * - the cluster's SSH keys, the files of build secrets, and the `env_file`s and `secrets` of Compose files. One with a name like `.env`
    *   stays in, unless the image would serve it
    * - Terraform's files: `.terraform`, `*.tfstate*`, `*.tfvars*` unless they end in `.example` or `.sample`, `*.tfplan*`, `tfplan.json`,

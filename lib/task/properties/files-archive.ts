@@ -10,6 +10,8 @@ import { PropertyError, ValidationError } from "../../errors";
 import { tar, type TarEntry } from "../../machine/tar";
 import { refuseLateSecrets, SecretSources } from "../../private/secret-sources";
 import { WebFolders } from "../../private/web-folders";
+import { type DeployedSource, filesAmong } from "../inputs/deployed-source";
+import { whyMissing } from "../inputs/source-check";
 import { exceedsLimits, FILE_LIMITS, listSource, sizeOf, type SourceEntry, readSource } from "./file-source";
 import { fileProperty } from "./mount-checks";
 import type { TaskFile } from "./task-file";
@@ -21,6 +23,8 @@ export interface FilesArchive {
   readonly gzipped: Buffer;
   /** The paths in the container that get a folder. */
   readonly folders: readonly string[];
+  /** Those of its files and folders that come from this computer. */
+  readonly sources: readonly DeployedSource[];
 }
 
 /** The part of a task that shows what it serves. */
@@ -42,12 +46,14 @@ type Files = readonly (readonly [path: string, file: TaskFile])[];
 export function packFiles(scope: Construct, task: Task, files: Files): FilesArchive {
   const isSecret = secretsIn(scope, task, files);
   const listed: SourceEntry[] = [];
-  const folders: string[] = [];
+  const [folders, sources]: [string[], DeployedSource[]] = [[], []];
   const entries = files.flatMap(([path, file], index) => {
     const own = reading(scope, path, file, () => list(scope, file, isSecret));
     listed.push(...own);
     if (exceedsLimits(sizeOf(listed))) throw tooLarge(scope, `more with ${JSON.stringify(path)}`);
     if (own[0]?.kind === "folder") folders.push(path);
+    if ("source" in file._content)
+      sources.push({ path: resolve(file._content.source), files: filesAmong(own) });
     return reading(scope, path, file, () => own.map((entry) => tarEntry(`${index + 1}`, file, entry)));
   });
   const archive = tar(entries);
@@ -55,7 +61,7 @@ export function packFiles(scope: Construct, task: Task, files: Files): FilesArch
   const gzipped = gzipSync(archive);
   if (gzipped.length > FILE_LIMITS.compressedBytes)
     throw tooLarge(scope, `${gzipped.length} bytes compressed`);
-  return { hash, gzipped, folders };
+  return { hash, gzipped, folders, sources };
 }
 
 /** A test for the files within a folder that the task must not get: another environment's secrets, and any that it would serve. */
@@ -99,7 +105,7 @@ function reading<T>(scope: Construct, path: string, { _content }: TaskFile, read
       scope,
       fileProperty(path),
       `must be a file or a folder that can be read, got ${JSON.stringify(_content.source)} ` +
-        `(${(error as Error).message}); give its path from the project's folder`,
+        `(${(error as Error).message}); ${whyMissing(resolve(_content.source)) ?? "give its path from the project's folder"}`,
     );
   }
 }
@@ -112,7 +118,10 @@ function list(scope: Construct, file: TaskFile, isTaskSecret: (file: string) => 
     throw new Error("it contains the output of the synth, so choose a folder within it");
   const { isSecret = isTaskSecret } = file._content;
   const isInput = (one: string) => SecretSources.of(scope).find(one) !== undefined && !isSecret(one);
-  const entries = listSource(source, isInput).filter(({ path }) => path === "" || !isSecret(source + path));
+  // The file .git of a submodule or a work tree only names a folder of this computer.
+  const isLeftOut = ({ path, kind }: SourceEntry) =>
+    isSecret(source + path) || (kind === "file" && path.endsWith("/.git"));
+  const entries = listSource(source, isInput).filter((one) => one.path === "" || !isLeftOut(one));
   const inner = entries.flatMap(({ path }) => (path === "" ? [] : source + path));
   refuseLateSecrets(scope, "files", inner, isSecret);
   return entries;

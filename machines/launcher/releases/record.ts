@@ -162,7 +162,15 @@ function record(
       hash !== serving.get(name)?.hash &&
       !isJob(host, name);
     const tasks = content.tasks.map((task) => (isUpdate(task) ? { ...task, servedAt: null } : task));
-    const part: Release = { ...by, time: now(host), ...content, tasks, detail: detail && plainLine(detail) };
+    // Ignored files belong to single tasks.
+    const part: Release = {
+      ...by,
+      ignoredFiles: undefined,
+      time: now(host),
+      ...content,
+      tasks,
+      detail: detail && plainLine(detail),
+    };
     const isKnown = history.releases.some(({ id }) => id === by.id);
     const releases = isKnown
       ? history.releases.map((one) => (one.id === by.id ? mergedRelease(part, one) : one))
@@ -176,7 +184,11 @@ function record(
 
 const now = ({ clock }: Host): number => rounded(clock.now());
 
-const originOf = ({ commit, project }: Origin = {}): Origin => ({ commit, project });
+const originOf = ({ commit, project, ignoredFiles }: Origin = {}): Origin => ({
+  commit,
+  project,
+  ignoredFiles,
+});
 
 /** The versions that this master wants. It leaves out the names that it does not know. */
 function versionsOf(host: Host, names: readonly string[]): ReleasedTask[] {

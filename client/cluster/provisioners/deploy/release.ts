@@ -1,14 +1,14 @@
 /** Signs the changes of a run of Terraform, and refuses a plain apply of an older commit. */
 import type { DeployProvisionerInputs, OfRelease } from "../../../../lib/contracts/deploy-provisioners";
-import type { Signature } from "../../../../lib/contracts/release-format";
+import type { Origin, Signature } from "../../../../lib/contracts/release-format";
 import { mergedHistory } from "../../../../machines/protocol/release-history";
 import type { QueryAll } from "../../data-guard";
 import {
   type Checkout,
+  isInGit,
   newSignature,
-  originOf,
+  originOfTask,
   readCheckout,
-  repositoriesOf,
   withCommits,
 } from "../../releases/checkout";
 import { evaluateCommits } from "../../releases/older-commit";
@@ -35,7 +35,7 @@ export function signatureOf(input: OfRelease): Signature {
 }
 
 /**
- * Refuses a plain apply of an older commit, once for each task. The resource `Release` does so for all, before any other change. A deploy
+ * Refuses a plain apply of an older commit or an incomplete checkout, once for each task. The resource `Release` does so for all, before any other change. A deploy
  * that fails leaves no such resource, so each provisioner does it too.
  *
  * @returns the warnings
@@ -47,8 +47,7 @@ export async function requireNewerCommit(
   const { name, stack, sources } = input;
   const isChecked = (task: string, is: boolean) => sharedInRun(`checked ${stack} ${task}`, () => is);
   const checkout = checkoutOf(input);
-  if (repositoriesOf(checkout).length === 0 || (name && isChecked(name, false)) || runKind() !== "plain")
-    return [];
+  if (!isInGit(checkout) || (name && isChecked(name, false)) || runKind() !== "plain") return [];
   const names = name === undefined ? Object.keys(sources.folders) : [name];
   const responses = await query("live-commits", { names });
   const { refusal, warnings } = evaluateCommits(checkout, responses);
@@ -69,10 +68,8 @@ export async function recordRelease(input: DeployProvisionerInputs["record-relea
 /** Also gives a new master the history, if it was replaced without a hand-over. @throws LauncherError if no master has recorded it */
 export async function recordReleaseOnMasters(launchers: Launchers, input: OfRelease): Promise<void> {
   const checkout = checkoutOf(input);
-  const declared = [...repositoriesOf(checkout), undefined].map((repository) => ({
-    ...originOf(checkout, repository),
-    names: [...checkout.tasks].flatMap(([name, own]) => (own?.folder === repository?.folder ? name : [])),
-  }));
+  const groups = Map.groupBy(checkout.tasks.keys(), (name) => JSON.stringify(originOfTask(checkout, name)));
+  const declared = [...groups].map(([origin, names]) => ({ ...(JSON.parse(origin) as Origin), names }));
   const responses = await launchers.each({ waits: false }, "record-release", {
     by: signatureOf(input),
     declared,

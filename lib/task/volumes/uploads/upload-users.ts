@@ -19,7 +19,8 @@ interface Cluster {
   prepareFor(resource: VolumeUpload["uploaded"]): void;
 }
 
-function uploadsOf({ volumes }: Mounting): { upload: VolumeUpload; subPaths: string[] }[] {
+/** The uploads that a task mounts, each with the mounted paths. */
+export function uploadsOf({ volumes }: Mounting): { upload: VolumeUpload; subPaths: string[] }[] {
   return [...new Set(volumes.flatMap(({ volume }) => VolumeUpload.into(volume)))].flatMap((upload) => {
     const { volume, subPath: root } = upload.props;
     const subPaths = volumes

@@ -22,12 +22,19 @@ import { withMetadata } from "../../../private/with-metadata";
 import { localProvisioner, provisionerAccess } from "../../../ssh/provisioner";
 import type { MountedUploads } from "../../../contracts/deploy-provisioners";
 import { instanceIdOf } from "../../../ssh/mesos-host";
+import type { DeployedSource } from "../../inputs/deployed-source";
 import type { IVolume } from "../volume";
 import type { VolumeHost } from "../volume-host";
 import { cachedDigests } from "./digest-cache";
 import { listSource } from "./source-files";
 import { uploadEntries, versionOf } from "./upload-entries";
-import { liesIn, sizeText, type UploadEntry, type UploadManifest } from "../../../contracts/upload-format";
+import {
+  liesIn,
+  lineage,
+  sizeText,
+  type UploadEntry,
+  type UploadManifest,
+} from "../../../contracts/upload-format";
 import { addInternalOutput } from "../../../private/internal-output";
 
 /** Properties for `VolumeUpload`. */
@@ -87,6 +94,8 @@ export class VolumeUpload extends Construct {
   public readonly uploaded: NullResource;
   /** The folder with the manifest and the program, relative to the stack's folder. */
   public readonly path: string;
+  /** The files that it takes from this computer. */
+  public readonly source: DeployedSource;
   /** Exists once all users are updated. Until then, one that fails undoes the upload. */
   private readonly settled: NullResource;
   private readonly agent: VolumeHost;
@@ -103,7 +112,12 @@ export class VolumeUpload extends Construct {
     const { volume, name } = props;
     this.agent = validatePlace(this, props);
     this.manifest = readSource(this, props);
-    const { version } = this.manifest;
+    const { version, entries, root } = this.manifest;
+    const files = entries.flatMap(({ path, content }) =>
+      content === "folder" ? [] : path.slice(root.length + 1),
+    );
+    const takes = (path: string) => !lineage(path).some((one) => props.isExcluded?.(one));
+    this.source = { path: props.source, files, takes, isWritable: props.isWritable };
     this.path = `assets/${TerraformStack.of(this).getLogicalId(this.node)}/${version}`;
     this.uploaded = new NullResource(this, "Resource", {
       triggers: {

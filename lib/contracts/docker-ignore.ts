@@ -38,6 +38,15 @@ export class DockerIgnore {
   }
 }
 
+/** A test of whether no list of lines excludes a path, or all that is below a folder. The empty path is the folder of the rules. */
+export function takenBy(
+  rules: readonly (readonly string[])[] = [],
+): (path: string, isFolder?: boolean) => boolean {
+  const lists = rules.map((lines) => new DockerIgnore(lines));
+  return (path, isFolder = false) =>
+    path === "" || lists.every((one) => !one.ignores(path) || (isFolder && one.mayKeepBelow(path)));
+}
+
 function readRule(line: string): Rule[] {
   const isException = line.trim().startsWith("!");
   const pattern = line.trim().slice(isException ? 1 : 0);
