@@ -1,4 +1,4 @@
-import { readlinkSync } from "node:fs";
+import { readlinkSync, rmSync } from "node:fs";
 
 import { NodeSandbox } from "./node-sandbox";
 
@@ -32,6 +32,14 @@ describe("node-weave", () => {
       .calls("curl")
       .filter((args) => args.includes("--request") && !args.includes("GET"))
       .map((args) => args.slice(4).join(" ").replace("http://127.0.0.1:6784", ""));
+
+  it("starts no router with only some of its options", async () => {
+    machine("agent");
+    rmSync(sandbox.path("etc/cdktf-mesos/secrets/joined"));
+
+    expect(await weave("router")).toMatchObject({ code: 1, stderr: expect.stringContaining("joined") });
+    expect(options()).toBe("");
+  });
 
   it("has masters agree on addresses under names that stay, and keeps the password out of arguments", async () => {
     machine("master");

@@ -24,3 +24,17 @@ export function exists(path: string): boolean {
 export function namesIn(folder: string): string[] {
   return exists(folder) ? readdirSync(folder) : [];
 }
+
+/**
+ * The result of a read; undefined if it finds no file, also behind a link.
+ *
+ * @throws Error after any other failure
+ */
+export function ifPresent<Result>(read: () => Result): Result | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (["ENOENT", "ENOTDIR"].includes((error as NodeJS.ErrnoException).code ?? "")) return undefined;
+    throw error;
+  }
+}

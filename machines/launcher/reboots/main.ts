@@ -3,7 +3,7 @@
  * tasks has no launcher.
  */
 import { statSync } from "node:fs";
-import { unlessMissing } from "../../runtime/model/errors";
+import { ifPresent } from "../../../lib/contracts/existence";
 import { pathsOf } from "../../runtime/model/paths";
 import { durableFiles } from "../../runtime/system/durable-files";
 import { nodeClock } from "../../runtime/system/node-clock";
@@ -13,7 +13,7 @@ import { nodeProcesses } from "../../runtime/system/node-processes";
 import { hold, status, step } from "./commands";
 import { type FirstMaster, rebootPaths } from "./first-master";
 
-const changedAt = (path: string) => unlessMissing(() => statSync(path).mtimeMs / 1000);
+const changedAt = (path: string) => ifPresent(() => statSync(path).mtimeMs / 1000);
 
 function thisMaster(): FirstMaster {
   // Tests keep the files of the system in a folder of their own.

@@ -5,7 +5,7 @@ import { dirname } from "node:path";
 import type { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
-import { attempt } from "../../../lib/contracts/attempt";
+import { ifPresent } from "../../../lib/contracts/existence";
 import { parseCurlSettings, usesTls } from "../../runtime/system/curl-settings";
 import { sendToMesos } from "../../runtime/system/mesos-http";
 import { nodeDisk } from "../../runtime/system/node-disk";
@@ -68,7 +68,7 @@ export function nodeLargeFiles(input: () => Readable = () => process.stdin): Lar
       return Math.floor((bavail * bsize) / 2 ** 20);
     },
     stat(path) {
-      const stats = attempt(() => fs.statSync(path));
+      const stats = ifPresent(() => fs.statSync(path));
       return stats && { bytes: stats.size, changedAt: stats.mtimeMs / 1000 };
     },
   };

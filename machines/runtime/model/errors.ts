@@ -10,6 +10,7 @@ export function unless<Result>(codes: readonly string[], call: () => Result): Re
   }
 }
 
-export function unlessMissing<Result>(call: () => Result): Result | undefined {
-  return unless(["ENOENT", "ENOTDIR"], call);
+/** For a path that a task may have made a loop of links, too long or another kind of file. A failure of the machine still throws. */
+export function ifReachable<Result>(call: () => Result): Result | undefined {
+  return unless(["ENOENT", "ENOTDIR", "ELOOP", "ENAMETOOLONG", "EINVAL", "EACCES", "ESRCH"], call);
 }

@@ -1,11 +1,17 @@
 import { spawn } from "node:child_process";
 import * as fs from "node:fs";
-import { unless, unlessMissing } from "../model/errors";
+import { ifPresent } from "../../../lib/contracts/existence";
+import { ifReachable, unless } from "../model/errors";
 import { closing } from "./descriptors";
 import type { Disk } from "./ports";
 
+/** Like `existsSync`, but a failure of the disk or the machine throws. */
+export function isReachable(path: string): boolean {
+  return ifReachable(() => fs.statSync(path, { throwIfNoEntry: false })) !== undefined;
+}
+
 export const nodeDisk: Disk = {
-  read: (path) => unlessMissing(() => fs.readFileSync(path, "utf8")),
+  read: (path) => ifPresent(() => fs.readFileSync(path, "utf8")),
   write(path, text, mode = 0o600) {
     fs.writeFileSync(path, text, { mode });
     fs.chmodSync(path, mode);
@@ -14,8 +20,8 @@ export const nodeDisk: Disk = {
   // Some file systems cannot flush a folder.
   sync: (path) => closing(fs.openSync(path, "r"), (file) => unless(["EINVAL"], () => fs.fsyncSync(file))),
   append: (path, text) => fs.appendFileSync(path, text, { mode: 0o600 }),
-  exists: (path) => fs.existsSync(path),
-  list: (folder) => unlessMissing(() => fs.readdirSync(folder).sort()) ?? [],
+  exists: isReachable,
+  list: (folder) => ifPresent(() => fs.readdirSync(folder).sort()) ?? [],
   makeFolder: (path, mode) => void fs.mkdirSync(path, { recursive: true, mode }),
   remove: (path) => fs.rmSync(path, { recursive: true, force: true }),
   // Node cannot lock a file. The lock belongs to the open file, which this process shares with `flock` and keeps after that has ended.

@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import { liesIn, lineage } from "../../../../lib/contracts/upload-format";
 import { unless } from "../../../runtime/model/errors";
+import { isReachable } from "../../../runtime/system/node-disk";
 import { UPLOADED_GROUP } from "../../uploads/modes";
 import { lacksData } from "../../uploads/system/upload-store";
 import type { InContainer, InVolume } from "../messages";
@@ -37,7 +38,7 @@ export function containerSite({ finder: [program = "", ...finderArgs], volumes }
   const [uid = 0, gid = 0] = [/^Uid:\t\d+\t(\d+)/m, /^Gid:\t\d+\t(\d+)/m].map((id) =>
     Number(id.exec(facts)?.[1]),
   );
-  const persistent = volumes.filter((folder) => fs.existsSync(folder)).map(originOnAgent);
+  const persistent = volumes.filter(isReachable).map(originOnAgent);
   return {
     tree,
     confirm,

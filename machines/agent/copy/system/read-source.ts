@@ -1,5 +1,5 @@
 import * as fs from "node:fs";
-import { unlessMissing } from "../../../runtime/model/errors";
+import { ifPresent } from "../../../../lib/contracts/existence";
 import type { Entry, Flags, Pieces, Source, Warn } from "../messages";
 import { joined, meansFolder, quoted, sourceName } from "../paths";
 import { requireWhole } from "./database-parts";
@@ -82,7 +82,7 @@ function* piecesOf(site: Site, root: string, warn: Warn): Generator<Entry | Buff
       else if (
         !(yield* fileOf(
           entry,
-          unlessMissing(() => site.tree.open(path)),
+          ifPresent(() => site.tree.open(path)),
           buffer,
         ))
       )

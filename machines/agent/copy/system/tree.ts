@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
+import { ifPresent } from "../../../../lib/contracts/existence";
 import { parentOf } from "../../../../lib/contracts/upload-format";
-import { unlessMissing } from "../../../runtime/model/errors";
 import { closing, O_PATH } from "../../../runtime/system/descriptors";
 import { type Found, joined, lastComponent, namesIn } from "../paths";
 const { O_DIRECTORY, O_NOFOLLOW, O_NONBLOCK } = fs.constants;
@@ -25,7 +25,7 @@ export abstract class Tree {
   }
 
   public stats(path: string): fs.Stats | undefined {
-    return unlessMissing(() => this.at(path, (file) => fs.lstatSync(file)));
+    return ifPresent(() => this.at(path, (file) => fs.lstatSync(file)));
   }
 
   public type(path: string): Found | undefined {
@@ -39,7 +39,7 @@ export abstract class Tree {
 
   public names(path: string): string[] {
     return (
-      unlessMissing(() => this.inFolder(path, (folder) => fs.readdirSync(raw(`${folder}/.`), "latin1"))) ?? []
+      ifPresent(() => this.inFolder(path, (folder) => fs.readdirSync(raw(`${folder}/.`), "latin1"))) ?? []
     );
   }
 
@@ -55,7 +55,7 @@ export abstract class Tree {
   public remove(path: string): void {
     const isFolder = this.type(path) === "folder";
     if (isFolder) for (const name of this.names(path)) this.remove(joined(path, name));
-    unlessMissing(() => this.at(path, isFolder ? fs.rmdirSync : fs.unlinkSync));
+    ifPresent(() => this.at(path, isFolder ? fs.rmdirSync : fs.unlinkSync));
   }
 }
 
@@ -115,7 +115,7 @@ export class LocalTree extends Tree {
 }
 
 function identityOf(folder: string): string | undefined {
-  const stats = unlessMissing(() => fs.lstatSync(raw(`/${folder}`), { bigint: true }));
+  const stats = ifPresent(() => fs.lstatSync(raw(`/${folder}`), { bigint: true }));
   return stats?.isDirectory() ? `${stats.dev} ${stats.ino}` : undefined;
 }
 

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { appendFileSync, mkdirSync, readdirSync, statSync, unlinkSync } from "node:fs";
-import { attempt } from "../../../../lib/contracts/attempt";
+import { ifPresent } from "../../../../lib/contracts/existence";
 import type { Clock } from "../../../runtime/system/ports";
 
 const MIB = 2 ** 20;
@@ -26,10 +26,10 @@ export interface LogFile {
 
 /** The files of the log, the oldest first. */
 export function listFiles(folder: string): LogFile[] {
-  const names = attempt(() => readdirSync(folder).filter((name) => /^\d+\.log$/.test(name))) ?? [];
+  const names = ifPresent(() => readdirSync(folder).filter((name) => /^\d+\.log$/.test(name))) ?? [];
   return names.sort().flatMap((name) => {
     const path = `${folder}/${name}`;
-    const stats = attempt(() => statSync(path));
+    const stats = ifPresent(() => statSync(path));
     return stats ? { path, begin: parseInt(name, 10), end: stats.mtimeMs, bytes: stats.size } : [];
   });
 }

@@ -1,7 +1,9 @@
 import { spawnSync } from "node:child_process";
-import { closeSync, existsSync, openSync, readFileSync, readSync } from "node:fs";
-import { attempt, parsed } from "../../../../lib/contracts/attempt";
+import { closeSync, openSync, readFileSync, readSync } from "node:fs";
+import { parsed } from "../../../../lib/contracts/attempt";
+import { ifPresent } from "../../../../lib/contracts/existence";
 import { type Found, type Gap, GAPS_FILE, parseLine, type Query } from "../../../protocol/request-log";
+import { isReachable } from "../../../runtime/system/node-disk";
 import { patternsOf, testOf } from "../conditions";
 import { Line } from "../line";
 import { Summary } from "../summary";
@@ -12,7 +14,7 @@ const LATE_MS = 60_000;
 
 /** Searches the log in a folder. */
 export function search(folder: string, query: Query): Found {
-  if (!existsSync(folder)) return { isOff: true };
+  if (!isReachable(folder)) return { isOff: true };
   const { tail, top, since = 0, until = Infinity } = query;
   const [lines, summary] = [[] as string[], new Summary(top)];
   const [isMeant, patterns] = [testOf(query), patternsOf(query)];
@@ -36,20 +38,20 @@ export function search(folder: string, query: Query): Found {
 
 /** The gaps that overlap a period; undefined if there are none. */
 export function gapsIn(folder: string, since: number, until = Infinity): Gap[] | undefined {
-  const all = parsed<Gap[]>(attempt(() => readFileSync(`${folder}/${GAPS_FILE}`, "utf8")) ?? "") ?? [];
+  const all = parsed<Gap[]>(ifPresent(() => readFileSync(`${folder}/${GAPS_FILE}`, "utf8")) ?? "") ?? [];
   const gaps = all.filter(([begin, end]) => end > since && begin < until);
   return gaps.length === 0 ? undefined : gaps;
 }
 
 /** grep sorts most lines out far sooner than we could read them. A file may be deleted at any time. */
 function candidates({ path, bytes }: LogFile, patterns: readonly string[]): string {
-  if (patterns.length === 0) return attempt(() => readFileSync(path, "latin1")) ?? "";
+  if (patterns.length === 0) return ifPresent(() => readFileSync(path, "latin1")) ?? "";
   const { stdout, stderr, status, error } = spawnSync(
     "grep",
     ["--text", "--extended-regexp", ...patterns.map((one) => `--regexp=${one}`), path],
     { env: { PATH: process.env.PATH, LC_ALL: "C" }, maxBuffer: bytes + 2 ** 26, encoding: "latin1" },
   );
-  if (status !== 0 && status !== 1 && existsSync(path)) throw error ?? new Error(stderr.trim());
+  if (status !== 0 && status !== 1 && isReachable(path)) throw error ?? new Error(stderr.trim());
   return stdout;
 }
 
@@ -62,7 +64,7 @@ export function newLines(folder: string, query: Query): () => string[] {
     read = new Map();
     return listFiles(folder).flatMap(({ path, bytes }) => {
       const from = before.get(path) ?? 0;
-      const text = bytes > from ? (attempt(() => readPart(path, from, bytes)) ?? "") : "";
+      const text = bytes > from ? (ifPresent(() => readPart(path, from, bytes)) ?? "") : "";
       const [line, lines] = [new Line(text), [] as string[]];
       read.set(path, from + text.lastIndexOf("\n") + 1);
       while (line.back()) if (isMeant(line)) lines.push(line.text);

@@ -5,12 +5,13 @@
 import * as fs from "node:fs";
 import { totalmem } from "node:os";
 import type { ContainerSpec } from "../../../../lib/contracts/container-spec";
+import { isReachable } from "../../../runtime/system/node-disk";
 import { cpuQuota, growth, type Kernel, processLimit } from "../limits";
 import { leaveRunning, outputOf, problemOf } from "./programs";
 
 /** @returns the file `memory.events` of the task, if it has one */
 export function limitGroup(leaf: string, spec: ContainerSpec): string | undefined {
-  const has = (file: string) => fs.existsSync(`${leaf}/${file}`);
+  const has = (file: string) => isReachable(`${leaf}/${file}`);
   const read = (file: string) =>
     Number(fs.readFileSync(`${leaf}/${file}`, "utf8").replace("max", "Infinity"));
   const write = (file: string, value: string | number) =>

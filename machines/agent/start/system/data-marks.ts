@@ -1,7 +1,10 @@
 /** Notes the state of a task's data before a new image first starts on it, and compares that before a rollback. */
 import * as fs from "node:fs";
-import { attempt } from "../../../../lib/contracts/attempt";
+import { parsed } from "../../../../lib/contracts/attempt";
+import { ifPresent } from "../../../../lib/contracts/existence";
 import type { DataGuard, FilledMount } from "../../../../lib/contracts/fill-request";
+import { ifReachable } from "../../../runtime/model/errors";
+import { isReachable } from "../../../runtime/system/node-disk";
 import { isDataFile, isDataFolder } from "../changed-data";
 import { md5 } from "./filling";
 import { run } from "./programs";
@@ -17,6 +20,9 @@ interface Mark {
   /** A hash of the paths of the data files, which shows that one was removed or renamed. */
   readonly paths: string;
 }
+
+/** Stands for a mark that is no JSON. It fits no data, so the next update replaces it. */
+const DAMAGED: Mark = { version: "", time: 0, inode: -1, paths: "" };
 
 /** A writable mount, and the folder of its volume. */
 export interface Guarded {
@@ -41,6 +47,7 @@ export function markData(one: Guarded, guard: DataGuard): void {
 export function changeOf(one: Guarded, guard: DataGuard): string | undefined {
   const place = open(one);
   const mark = markOf(one, guard);
+  if (mark === DAMAGED) return `${one.mount.path} may have been written: its record from before is damaged`;
   if (place === undefined || mark?.inode !== place.stat().ino) return undefined;
   const { paths, written } = survey(place, one.mount, mark.time);
   if (written !== undefined) return `${JSON.stringify(one.mount.path + written)} was written`;
@@ -57,13 +64,15 @@ function fileOf({ volume, mount }: Guarded, { replica }: DataGuard): string {
 }
 
 function open({ volume, mount: { subPath } }: Guarded): Place | undefined {
-  if (!fs.existsSync(`${volume}/data`)) return undefined;
+  if (!isReachable(`${volume}/data`)) return undefined;
   const data = new Root(`${volume}/data`);
   return data.walk(subPath, "folder", false) ?? data.walk(subPath, "file", false);
 }
 
 function markOf(one: Guarded, guard: DataGuard): Mark | undefined {
-  const mark = attempt(() => JSON.parse(fs.readFileSync(fileOf(one, guard), "utf8")) as Mark);
+  const text = ifPresent(() => fs.readFileSync(fileOf(one, guard), "utf8"));
+  const mark = parsed<Mark>(text);
+  if (text !== undefined && mark === undefined) return DAMAGED;
   return mark?.version === guard.version ? mark : undefined;
 }
 
@@ -76,7 +85,7 @@ function survey(top: Place, { fill }: FilledMount, time: number): { paths: strin
   const visit = (folder: Place, path: string): void => {
     const names: string[] = [];
     for (const bytes of fs.readdirSync(folder.path, "buffer").sort(Buffer.compare)) {
-      const [name, stat] = [bytes.toString(), attempt(() => fs.lstatSync(folder.entry(bytes)))];
+      const [name, stat] = [bytes.toString(), ifReachable(() => fs.lstatSync(folder.entry(bytes)))];
       const inner = stat?.isDirectory() && isDataFolder(name) ? folder.child(bytes, "folder") : undefined;
       if (inner !== undefined) visit(inner, `${path}/${name}`);
       inner?.close();

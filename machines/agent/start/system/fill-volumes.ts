@@ -1,7 +1,7 @@
 /** Fills the empty volumes of a task from its image, as Docker does. It runs in the sandbox of a task of its own. */
 import * as fs from "node:fs";
 import { posix } from "node:path";
-import { attempt } from "../../../../lib/contracts/attempt";
+import { ifPresent } from "../../../../lib/contracts/existence";
 import {
   CHANGED_DATA,
   exitCodeOf,
@@ -9,6 +9,8 @@ import {
   type FillRequest,
   type MountProblem,
 } from "../../../../lib/contracts/fill-request";
+import { ifReachable, unless } from "../../../runtime/model/errors";
+import { isReachable } from "../../../runtime/system/node-disk";
 import { changeOf, forgetMark, markData } from "./data-marks";
 import { completeCopy, isUntouched, md5, moveUnlessThere } from "./filling";
 import { followImage } from "./followed-files";
@@ -45,9 +47,9 @@ function prepare(
   const { subPath, fill, mustExist, replaces } = mount;
   const [data, mark] = [new Root(`${volume}/data`), `${volume}/${FILLED}`];
   noteFreshStart(volume, subPath);
-  const path = attempt(() => image.resolve(mount.path));
+  const path = ifReachable(() => image.resolve(mount.path));
   if (path === undefined || (!request.followsLinks && path !== posix.resolve(mount.path))) return "path";
-  const found = attempt(() => fs.statSync(`${data.folder}/${subPath}`));
+  const found = ifReachable(() => fs.statSync(`${data.folder}/${subPath}`));
   if (fill === "never" && found?.isFile()) {
     if (image.stat(path)?.isDirectory()) return "path";
     fs.appendFileSync(mark, "");
@@ -55,7 +57,7 @@ function prepare(
   }
   if (!mayBeFolder(image, path) || path === "/") return "path";
   // The mark tells a new volume from one that has lost its data.
-  if (fs.existsSync(mark) && !fs.existsSync(data.folder)) return "lost";
+  if (isReachable(mark) && !isReachable(data.folder)) return "lost";
   fs.mkdirSync(data.folder, { recursive: true });
   if (subPath !== "" && !found?.isDirectory() && (mustExist || (replaces && hostHasFiles(replaces)))) {
     // The command cp needs the folder above its target.
@@ -70,7 +72,7 @@ function prepare(
   const source = image.folder + path;
   if (fill === "follow") locked(volume, () => follow(source, data, mount, request.image));
   else if (fill !== "never") fillOnce(folder, source, volume, mount);
-  if (!fs.existsSync(mark)) {
+  if (!isReachable(mark)) {
     run(["sync", "--file-system", volume]);
     fs.writeFileSync(mark, "");
   }
@@ -111,10 +113,10 @@ function fillOnce(folder: Place, source: string, volume: string, { subPath, fill
   const ready = `${volume}/ready-${md5(subPath)}`;
   // Another task's folder does not change hands for no files.
   const isUnfilled = () =>
-    fs.existsSync(source) && isEmpty(".") && (fill === "own" || isUntouched(folder) || !isEmpty(source));
-  if (!isUnfilled() && !fs.existsSync(ready)) return;
+    isReachable(source) && isEmpty(".") && (fill === "own" || isUntouched(folder) || !isEmpty(source));
+  if (!isUnfilled() && !isReachable(ready)) return;
   locked(volume, () => {
-    if (!fs.existsSync(ready)) {
+    if (!isReachable(ready)) {
       if (!isUnfilled()) return;
       fs.renameSync(completeCopy(source, volume), ready);
     }
@@ -138,9 +140,10 @@ function follow(source: string, data: Root, { subPath, except = [] }: FilledMoun
 /** A volume that is new, or was wiped, loses its identity, so that its backups never replace those of the earlier data. */
 function noteFreshStart(volume: string, subPath: string): void {
   const data = `${volume}/data`;
-  const isWiped = () => fs.existsSync(data) && (isEmpty(data) || hasLostDatabase(volume, subPath));
-  if (fs.existsSync(`${volume}/${FILLED}`) && !isWiped()) return;
-  attempt(() => {
+  const isWiped = () => isReachable(data) && (isEmpty(data) || hasLostDatabase(volume, subPath));
+  if (isReachable(`${volume}/${FILLED}`) && !isWiped()) return;
+  // A task must also start on a full disk.
+  unless(["ENOENT", "ENOSPC", "EDQUOT"], () => {
     fs.writeFileSync(`${volume}/${IDENTITY}`, "");
     fs.unlinkSync(`${volume}/${DATABASES}`);
   });
@@ -148,7 +151,7 @@ function noteFreshStart(volume: string, subPath: string): void {
 
 /** Whether the backups have a database in a folder that now has no files. Other folders, such as a queue, may be empty at any time. */
 function hasLostDatabase(volume: string, subPath: string): boolean {
-  const listed = attempt(() => fs.readFileSync(`${volume}/${DATABASES}`, "utf8")) ?? "";
+  const listed = ifPresent(() => fs.readFileSync(`${volume}/${DATABASES}`, "utf8")) ?? "";
   const start = subPath === "" ? "./" : `./${subPath}/`;
   return (
     listed.split("\n").some((line) => line.startsWith(start)) &&
@@ -158,9 +161,9 @@ function hasLostDatabase(volume: string, subPath: string): boolean {
 
 /** It leaves out the marks of `image-store.ts`. */
 function hasFiles(path: Buffer): boolean {
-  const stat = attempt(() => fs.lstatSync(path));
+  const stat = ifReachable(() => fs.lstatSync(path));
   if (!stat?.isDirectory()) return stat !== undefined;
-  const names = attempt(() => fs.readdirSync(path, "buffer")) ?? [];
+  const names = ifReachable(() => fs.readdirSync(path, "buffer")) ?? [];
   return names.some(
     (name) => name.toString() !== ".filled" && hasFiles(Buffer.concat([path, Buffer.from("/"), name])),
   );

@@ -1,7 +1,7 @@
 /** Copies the files of an image into a folder of a volume, which other tasks may have mounted, and may write to. */
 import type * as crypto from "node:crypto";
 import * as fs from "node:fs";
-import { attempt } from "../../../../lib/contracts/attempt";
+import { ifPresent } from "../../../../lib/contracts/existence";
 import { run } from "./programs";
 import { Place } from "./root";
 
@@ -42,7 +42,7 @@ function moveInto(folder: Place, copy: Place): void {
 
 /** Moves an entry, unless its name is taken. */
 export function moveUnlessThere(from: Place, to: Place, name: Buffer): boolean {
-  if (attempt(() => fs.lstatSync(to.entry(name))) !== undefined) return false;
+  if (ifPresent(() => fs.lstatSync(to.entry(name))) !== undefined) return false;
   try {
     fs.renameSync(from.entry(name), to.entry(name));
   } catch (error) {

@@ -1,8 +1,9 @@
 /** Keeps the folders that an image declares as `VOLUME`. */
 import * as fs from "node:fs";
 import { posix } from "node:path";
-import { attempt } from "../../../../lib/contracts/attempt";
 import type { ContainerStart, VolumeMount } from "../../../../lib/contracts/container-spec";
+import { ifReachable } from "../../../runtime/model/errors";
+import { isReachable } from "../../../runtime/system/node-disk";
 import { type ImageVolumePlan, planImageVolumes, type Site } from "../image-volumes";
 import { copyInto, md5 } from "./filling";
 import { lock, run, say } from "./programs";
@@ -30,7 +31,7 @@ export function keepImageVolumes(
   }
   for (const { path, resolved } of kept) {
     const [subPath, mark] = [posix.join(store.subPath, path), markOf(store, path)];
-    if (![mark, subPath].every((one) => fs.existsSync(data.folder + one)))
+    if (![mark, subPath].every((one) => isReachable(data.folder + one)))
       fill(root.folder + resolved, data, { subPath, mark, path });
   }
   return { ...plan, lockFile };
@@ -43,14 +44,14 @@ function markOf({ subPath }: VolumeMount, path: string): string {
 
 function siteOf(root: Root): Site {
   return {
-    resolve: (path) => attempt(() => root.resolve(path)),
+    resolve: (path) => ifReachable(() => root.resolve(path)),
     isFile: (path) => root.stat(path)?.isDirectory() === false,
     isInMount: (path) =>
       [...mountPoints()].some(
         (point) => point.startsWith(`${root.folder}/`) && `${root.folder}${path}/`.startsWith(`${point}/`),
       ),
-    hasData: (folder) => (attempt(() => fs.readdirSync(folder)) ?? []).length > 0,
-    isFilled: (store, path) => fs.existsSync(store.folder + markOf(store, path)),
+    hasData: (folder) => (ifReachable(() => fs.readdirSync(folder)) ?? []).length > 0,
+    isFilled: (store, path) => isReachable(store.folder + markOf(store, path)),
   };
 }
 
@@ -66,7 +67,7 @@ function fill(
   const folder = data.walk(subPath, "folder", true);
   const refusal = new Error(`the volume at ${path} has a file or a symbolic link where it needs a folder`);
   if (folder === undefined) throw refusal;
-  if (fs.existsSync(source)) copyInto(folder, source, volume);
+  if (isReachable(source)) copyInto(folder, source, volume);
   if (data.walk(mark, "file", true) === undefined) throw refusal;
   run(["sync", "--file-system", volume]);
   fs.closeSync(descriptor);

@@ -7,6 +7,7 @@ import { type ContainerStart, START_VARIABLE, startIn } from "../../../../lib/co
 import { IMAGE_HEALTH_FILE, ARGUMENT_PREFIX } from "../../../../lib/contracts/definition-format";
 import { DIGEST_FILE, IMAGE_VARIABLE } from "../../../../lib/contracts/image-settings";
 import { DROPPED_OUTPUT } from "../../../protocol/script-lines";
+import { isReachable } from "../../../runtime/system/node-disk";
 import { type Image, imageOf, ConfigurationError } from "../image";
 import {
   type LaunchInfo,
@@ -63,7 +64,7 @@ export function prepareTask({ info: given, command }: Launch, own: ReadonlyMap<s
       : prepareContainer({ info, command }, spec, imageOf(image), secretArguments(own));
   // Last, since the agent's program loads them meanwhile.
   if (spec?.isProtected) run([`${BIN}/await-rules`, "required"]);
-  else if (fs.existsSync("/run/cdktf-mesos-protection/follows")) run([`${BIN}/await-rules`]);
+  else if (isReachable("/run/cdktf-mesos-protection/follows")) run([`${BIN}/await-rules`]);
   return launch;
 }
 

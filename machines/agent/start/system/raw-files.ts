@@ -2,6 +2,7 @@
 import * as fs from "node:fs";
 import { attempt, succeeds } from "../../../../lib/contracts/attempt";
 import { closing } from "../../../runtime/system/descriptors";
+import { ifReachable } from "../../../runtime/model/errors";
 
 const { O_CREAT, O_DIRECTORY, O_EXCL, O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_WRONLY } = fs.constants;
 
@@ -16,11 +17,11 @@ export const raw = (text: string): string => Buffer.from(text).toString("latin1"
 export const bytes = (path: string): Buffer => Buffer.from(path, "latin1");
 
 export const lstat = (path: string): fs.Stats | undefined =>
-  attempt(() => fs.lstatSync(bytes(path), { throwIfNoEntry: false }));
+  ifReachable(() => fs.lstatSync(bytes(path), { throwIfNoEntry: false }));
 
 /** The entries of a folder; none if it is no folder. */
 export const namesIn = (folder: string): string[] =>
-  attempt(() => fs.readdirSync(bytes(folder), "latin1")) ?? [];
+  ifReachable(() => fs.readdirSync(bytes(folder), "latin1")) ?? [];
 
 export const rename = (from: string, to: string): void => fs.renameSync(bytes(from), bytes(to));
 
@@ -39,7 +40,7 @@ export const create = (path: string): number => open(path, O_WRONLY | O_CREAT | 
 
 /** Calls a function with a path to a folder that no other task can swap for a link. @returns false if it is no folder */
 export function inFolder(path: string, work: (folder: string) => void): boolean {
-  const descriptor = attempt(() => open(path, O_DIRECTORY));
+  const descriptor = ifReachable(() => open(path, O_DIRECTORY));
   if (descriptor !== undefined) closing(descriptor, () => work(`/proc/self/fd/${descriptor}`));
   return descriptor !== undefined;
 }
@@ -47,14 +48,14 @@ export function inFolder(path: string, work: (folder: string) => void): boolean 
 /** The content of a file; empty if it is no file. */
 export function contentOf(path: string): string {
   const read = (file: number) => (fs.fstatSync(file).isFile() ? fs.readFileSync(file, "latin1") : "");
-  return attempt(() => closing(open(path, O_RDONLY), read)) ?? "";
+  return lstat(path)?.isFile() ? (ifReachable(() => closing(open(path, O_RDONLY), read)) ?? "") : "";
 }
 
 /** `folder`, `link TARGET`, `file BYTES SECONDS` or `other`; empty if nothing is there. */
 export function stateOf(path: string): string {
   const stat = lstat(path);
   if (stat === undefined) return "";
-  if (stat.isSymbolicLink()) return `link ${attempt(() => fs.readlinkSync(bytes(path), "latin1"))}`;
+  if (stat.isSymbolicLink()) return `link ${ifReachable(() => fs.readlinkSync(bytes(path), "latin1"))}`;
   return stat.isDirectory()
     ? "folder"
     : stat.isFile()

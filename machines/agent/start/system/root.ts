@@ -1,7 +1,7 @@
 /** Finds and opens paths in an image or a volume, whose links must never lead out of it. */
 import * as fs from "node:fs";
-import { attempt } from "../../../../lib/contracts/attempt";
 import { O_PATH } from "../../../runtime/system/descriptors";
+import { ifReachable } from "../../../runtime/model/errors";
 import type { Files } from "../program";
 
 export type Kind = "file" | "folder";
@@ -38,7 +38,7 @@ export class Place {
 
   /** Opens an entry; undefined if it is missing, a link, or of another kind. */
   public child(name: string | Buffer, kind: Kind): Place | undefined {
-    const descriptor = attempt(() => fs.openSync(this.entry(name), O_PATH | fs.constants.O_NOFOLLOW));
+    const descriptor = ifReachable(() => fs.openSync(this.entry(name), O_PATH | fs.constants.O_NOFOLLOW));
     if (descriptor === undefined) return undefined;
     if (kindOf(fs.fstatSync(descriptor)) === kind) return new Place(descriptor);
     fs.closeSync(descriptor);
@@ -62,12 +62,13 @@ export class Root implements Files {
       if (name === "..") found.pop();
       if (["", ".", ".."].includes(name)) continue;
       const here = [this.folder, ...found, name].join("/");
-      const target = attempt(() => fs.readlinkSync(here));
+      const target = ifReachable(() => fs.readlinkSync(here));
       if (target === undefined) {
         found.push(name);
         continue;
       }
-      if (++links > MOST_LINKS) throw new Error(`${path} is behind a loop of links`);
+      if (++links > MOST_LINKS)
+        throw Object.assign(new Error(`${path} is behind a loop of links`), { code: "ELOOP" });
       if (target.startsWith("/")) found.length = 0;
       rest.unshift(...target.split("/"));
     }
@@ -76,7 +77,7 @@ export class Root implements Files {
 
   /** The current status of a path; undefined if it does not exist. */
   public stat(path: string): fs.Stats | undefined {
-    return attempt(() => fs.lstatSync(this.folder + this.resolve(path)));
+    return ifReachable(() => fs.lstatSync(this.folder + this.resolve(path)));
   }
 
   public exists(path: string): boolean {

@@ -29,12 +29,20 @@ function isPart({ path, home }: Stored): boolean {
 /** du fails if a task deletes a file meanwhile, and still prints the sizes. */
 function sizesOf(all: readonly Stored[]): [path: string, bytes: number][] {
   const spelled = ({ kind, path }: Stored) => (kind === "volume" ? `${path}/` : path);
-  const { stdout, error } = spawnSync("du", ["--summarize", "--block-size=1", "--null", "--files0-from=-"], {
-    input: all.map((one) => `${spelled(one)}\0`).join(""),
-    encoding: "utf8",
-    maxBuffer: Infinity,
-  });
+  const { stdout, stderr, signal, error } = spawnSync(
+    "du",
+    ["--summarize", "--block-size=1", "--null", "--files0-from=-"],
+    {
+      input: all.map((one) => `${spelled(one)}\0`).join(""),
+      encoding: "utf8",
+      maxBuffer: Infinity,
+      env: { PATH: process.env.PATH, LC_ALL: "C" },
+    },
+  );
   if (error !== undefined) throw error;
+  const problem =
+    signal ?? stderr.split("\n").find((line) => !/^$|: (No such file or|Not a) directory$/.test(line));
+  if (problem !== undefined) throw new Error(`cannot measure the data: ${problem}`);
   return [...stdout.matchAll(/(\d+)\t([^\0]*?)\/?\0/g)].map(([, bytes, path = ""]) => [path, Number(bytes)]);
 }
 

@@ -1,9 +1,10 @@
 /** Finds all data that volumes have left on this agent. It follows no link that a task could have made. */
 import * as fs from "node:fs";
 import { posix } from "node:path";
-import { attempt } from "../../../../lib/contracts/attempt";
 import { textOrEmpty } from "../../../../lib/contracts/text-file";
 import { liesIn } from "../../../../lib/contracts/upload-format";
+import { ifReachable } from "../../../runtime/model/errors";
+import { isReachable } from "../../../runtime/system/node-disk";
 import { bytesOf, moved } from "../../copy/paths";
 import { mountedIn, mountsOf, originOnAgent } from "../../copy/system/agent-sites";
 import { isDataFolder } from "../../start/changed-data";
@@ -42,7 +43,7 @@ export function survey(places: Places, { cluster, mounts }: Request): Stored[] {
   const held = namesIn(places.held).map((name) => textOrEmpty(`${places.held}/${name}`).split(/\s/)[0] ?? "");
   const own = `${places.volumes}/${cluster}`;
   const isClaimed = (path: string) =>
-    held.includes(path) || fs.existsSync(`${places.held}/${posix.basename(path)}`);
+    held.includes(path) || isReachable(`${places.held}/${posix.basename(path)}`);
   const found = namesIn(places.volumes)
     .map((name) => `${places.volumes}/${name}`)
     .flatMap((path) => (path === own ? namesIn(own).map((name) => `${own}/${name}`) : path))
@@ -60,7 +61,8 @@ export function survey(places: Places, { cluster, mounts }: Request): Stored[] {
 
 function withParts(home: string, mounts: readonly string[]): Stored[] {
   const volume = posix.basename(home);
-  const isDamaged = lacksData(home) || attempt(() => fs.lstatSync(`${home}/.cdktf-mesos-next`)) !== undefined;
+  const isDamaged =
+    lacksData(home) || ifReachable(() => fs.lstatSync(`${home}/.cdktf-mesos-next`)) !== undefined;
   // The marks of client/cluster/volumes/old-data.ts.
   const isUnfinished = namesIn(home).some((name) => name.startsWith("unfinished-"));
   // A disk, and the task that fills volumes, mount the folder itself.
@@ -102,7 +104,7 @@ function foldersIn(data: string, outer: string, wanted: readonly string[]): stri
 
 /** An empty folder is no data. A removed disk leaves one. */
 function leftover(path: string, own: string): Stored[] {
-  const names = attempt(() => fs.readdirSync(path));
+  const names = ifReachable(() => fs.readdirSync(path));
   if (names?.length === 0 || posix.basename(path).startsWith(".copy-")) return [];
   const [, volume, suffix] = /^([\w-]+)(?:\.(.+))?$/.exec(posix.basename(path)) ?? [];
   const isOurs = posix.dirname(path) === own && volume !== undefined && isFolder(path);
@@ -129,19 +131,19 @@ function kindOf(name: string, suffixes: Suffixes): Kind | undefined {
 
 /** The paths in a folder that any process has mounted, with a character for each byte. */
 function mountsWithin(folder: string): string[] {
-  return fs.existsSync(folder) ? mountedIn(originOnAgent(folder), () => true) : [];
+  return isReachable(folder) ? mountedIn(originOnAgent(folder), () => true) : [];
 }
 
 function realPath(path: string): string | undefined {
-  return attempt(() => bytesOf(fs.realpathSync(path)));
+  return ifReachable(() => bytesOf(fs.realpathSync(path)));
 }
 
 function isFolder(path: string): boolean {
-  return attempt(() => fs.lstatSync(path))?.isDirectory() === true;
+  return ifReachable(() => fs.lstatSync(path))?.isDirectory() === true;
 }
 
 /** Nobody could type a name that is not UTF-8. It counts towards the size of its volume. */
 function namesIn(folder: string): string[] {
-  const names = fs.existsSync(folder) ? fs.readdirSync(folder) : [];
+  const names = isReachable(folder) ? fs.readdirSync(folder) : [];
   return names.filter((name) => name !== "lost+found" && !name.includes("\uFFFD")).sort();
 }

@@ -6,6 +6,7 @@ import { textOrEmpty } from "../../../../lib/contracts/text-file";
 import type { UploadEntry, UploadManifest } from "../../../../lib/contracts/upload-format";
 import { parseJson } from "../../../runtime/model/definition";
 import { closing } from "../../../runtime/system/descriptors";
+import { isReachable } from "../../../runtime/system/node-disk";
 import type { Merge, PathEdit, Uploaded } from "../three-way";
 import type { VolumeTree } from "./volume-tree";
 
@@ -184,7 +185,7 @@ function filesIn(folder: string): string[] {
 
 /** Whether a volume waits for its disk or its data, as `fill-volumes.ts` sees it. Files in it would let tasks start without that. */
 export function lacksData(folder: string): boolean {
-  return !fs.existsSync(folder) || (fs.existsSync(`${folder}/filled`) && !fs.existsSync(`${folder}/data`));
+  return !isReachable(folder) || (isReachable(`${folder}/filled`) && !isReachable(`${folder}/data`));
 }
 
 /** The lock lasts until the returned descriptor is closed, or this process ends. */
