@@ -58,7 +58,7 @@ beforeEach(() => {
   box = new Sandbox();
   const folder = box.path("home/db");
   const volumes = [{ cluster: "home", name: "db", host: "one", folder, resource: "volume-db" }];
-  cluster = { masters: ["one"], volumes } as unknown as DeployedCluster;
+  cluster = { masters: ["one"], agents: [], volumes } as unknown as DeployedCluster;
   Object.assign(process.env, {
     PATH: `${box.path("bin")}:${PATH}`,
     HOME: box.directory,
@@ -156,7 +156,7 @@ it.each([
 ])("refuses %s", (line, message) => expect(type(line)).rejects.toThrow(message));
 
 it("does not claim that a reinstalled server's volume has no backups", async () => {
-  Object.assign(cluster, { nodeAddresses: new Map() });
+  Object.assign(cluster, { nodeAddresses: [] });
   fs.rmSync(box.path(LAUNCHER), { recursive: true });
   box.command("ssh", 'line=${*: -1}; sh -c "${line//\\/etc/$HOME/etc}"');
   await expect(type("--list")).rejects.toThrow(/one has none of the cluster's files.* recover$/);

@@ -65,7 +65,12 @@ it("a command demands the key that ~/.ssh/known_hosts has for a host without a r
   );
 });
 
-const HOST = { user: "me", sshPort: "22", privateKeyFile: "key", instanceIds: new Map() } as DeployedCluster;
+const HOST = {
+  user: "me",
+  sshPort: "22",
+  privateKeyFile: "key",
+  instanceIds: new Map(),
+} as Partial<DeployedCluster> as DeployedCluster;
 
 it.each(["${a}", 'a"b', "100%", "a\\b c"])(
   "ssh finds its key and the host's record in the folder %s",
