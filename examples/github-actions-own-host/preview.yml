@@ -27,8 +27,9 @@ defaults:
 
 jobs:
   preview:
-    # The code of a fork must not get the key.
-    if: github.event.pull_request.head.repo.full_name == github.repository
+    # The code of a fork must not get the key, and Dependabot gets no secrets. The author counts, because Dependabot could not
+    # destroy a preview that a colleague's push to its branch has opened.
+    if: github.event.pull_request.head.repo.full_name == github.repository && github.event.pull_request.user.login != 'dependabot[bot]'
     runs-on: ubuntu-24.04
     # holds the secrets
     environment: preview
@@ -37,6 +38,9 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+          # Builds and mounts may need these files. Another private repository needs a 'token' that can read it.
+          submodules: recursive
+          lfs: true
           # The branch may be gone when the pull request is closed.
           ref: ${{ github.event.action == 'closed' && github.event.repository.default_branch || github.event.pull_request.head.sha }}
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
