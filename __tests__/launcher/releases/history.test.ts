@@ -1,14 +1,19 @@
 import { generationAt } from "../../../machines/protocol/generation";
 import type { Signature } from "../../../lib/contracts/release-format";
+import type { TaskSpec } from "../../../lib/contracts/task-spec";
+import { pinToken } from "../../../machines/protocol/pin-format";
 import { liveAt, mergedHistory } from "../../../machines/protocol/release-history";
 import {
   MOST_CHARACTERS,
   MOST_RELEASES,
   readHistory,
 } from "../../../machines/launcher/releases/history-file";
+import { readJobDefinition } from "../../../machines/launcher/jobs/job-files";
+import { readDefinition, readService } from "../../../machines/launcher/model/declared";
+import { isSameWork } from "../../../machines/launcher/model/moves";
 import { commitOf, deployOf } from "../../support/commits";
 import { Master } from "../services/master";
-import { specOf } from "../support/mesos-state";
+import { jobSettings, specOf } from "../support/mesos-state";
 
 const imageOf = (digit: number): string => `cdktf-mesos.local/app:${`${digit}`.repeat(16)}`;
 const DIGEST = `sha256:${"d".repeat(64)}`;
@@ -22,8 +27,13 @@ async function nextGeneration(): Promise<number> {
   return generationAt(master.clock.now());
 }
 
-async function install(name: string, image: string, by: Signature): Promise<void> {
-  const upload = { spec: { ...specOf({ name, image }), replicas: 1 } };
+async function install(
+  name: string,
+  image: string,
+  by: Signature,
+  more: Partial<TaskSpec> = {},
+): Promise<void> {
+  const upload = { spec: { ...specOf({ name, image }), replicas: 1, ...more } };
   await master.request("install-service", { name, upload, generation: await nextGeneration(), by });
 }
 
@@ -149,6 +159,106 @@ it("installs a service although the record cannot be written, and starts anew af
   await deploy(2, {});
 
   expect(await commits()).toEqual({ web: "2" });
+});
+
+describe("the variable CDKTF_MESOS_COMMIT", () => {
+  const definitions = (name: string) =>
+    readService(master, name).wanted.map(({ id }) => readDefinition(master, id));
+  const reported = (all = definitions("web")) =>
+    all.map(
+      (one) => one?.command.environment?.variables.find(({ name }) => name === "CDKTF_MESOS_COMMIT")?.value,
+    );
+  const [ONE, TWO, THREE] = [1, 2, 3].map((digit) => commitOf(digit).id);
+
+  it.each([
+    [commitOf(1), ONE],
+    [commitOf(1, { isDirty: true }), `${ONE}-dirty`],
+    [undefined, undefined],
+  ])("has the commit %j", async (commit, value) => {
+    await install("web", imageOf(1), deployOf(1, { commit }));
+
+    expect(reported()).toEqual([value]);
+  });
+
+  it("stays with a version that a new commit does not change, also in a new replica", async () => {
+    await deploy(1, FIRST);
+    const before = definitions("web");
+    await deploy(2, {});
+    await install("web", imageOf(1), deployOf(3), { replicas: 2 });
+
+    expect(definitions("web")[0]).toEqual(before[0]);
+    expect(reported()).toEqual([ONE, ONE]);
+  });
+
+  it("is the same on a new master", async () => {
+    await deploy(1, FIRST);
+    await deploy(2, {});
+    const history = readHistory(master);
+    const { clock } = master;
+    master = new Master();
+    await master.clock.until(master.clock.sleep(clock.now() - master.clock.now()));
+    await master.request("add-releases", { history });
+    await deploy(3, FIRST);
+
+    expect(reported()).toEqual([ONE]);
+  });
+
+  it("follows a rollback, its end, and a deploy that reverts", async () => {
+    await deploy(1, FIRST);
+    await deploy(2, {});
+    await deploy(3, { web: imageOf(3) });
+    await rollBack("web", imageOf(1));
+    expect(reported()).toEqual([ONE]);
+
+    await rollBack("web", imageOf(3));
+    expect(reported()).toEqual([THREE]);
+    await deploy(4, { web: imageOf(1) });
+    expect(reported()).toEqual([commitOf(4).id]);
+  });
+
+  it("names the commit of the image if the settings have changed since, and none for an unknown image", async () => {
+    await deploy(1, FIRST);
+    await install("web", imageOf(2), deployOf(2), { environment: { NEW: "1" } });
+    await rollBack("web", imageOf(1));
+    expect(reported()).toEqual([ONE]);
+
+    await rollBack("web", imageOf(9));
+    expect(reported()).toEqual([undefined]);
+  });
+
+  it("follows the digest of a tag", async () => {
+    const spec = { ...specOf({ image: "me/web:latest" }), replicas: 1 };
+    const digests = ["a", "b"].map((digit) => `sha256:${digit.repeat(64)}`);
+    for (const [index, digest] of digests.entries()) {
+      const pulls = [pinToken({ tag: "me/web:latest", digest, isPulled: true })];
+      const [generation, by] = [await nextGeneration(), deployOf(index + 1)];
+      await master.request("install-service", { name: "web", upload: { spec }, generation, by, pulls });
+    }
+    expect(reported()).toEqual([TWO]);
+
+    await rollBack("web", `me/web:latest@${digests[0]}`);
+    expect(reported()).toEqual([ONE]);
+  });
+
+  it("reaches a job, and does not count as other work that it must repeat", async () => {
+    const installJob = async (digit: number, image: string) => {
+      const spec = specOf({ name: "report", image, job: jobSettings("1 100 60 UTC") });
+      const generation = await nextGeneration();
+      await master.request("install-job", {
+        name: "report",
+        upload: { spec },
+        generation,
+        by: deployOf(digit),
+      });
+      return readJobDefinition(master, "report");
+    };
+    const [first, second] = [await installJob(1, imageOf(1)), await installJob(2, imageOf(1))];
+    expect([reported([first, second]), isSameWork(first, second)]).toEqual([[ONE, TWO], true]);
+
+    await installJob(3, imageOf(3));
+    await rollBack("report", imageOf(1));
+    expect(reported([readJobDefinition(master, "report")])).toEqual([TWO]);
+  });
 });
 
 describe("a full history", () => {

@@ -54,6 +54,16 @@ async function commits({ master }: Story): Promise<Record<string, string | undef
   );
 }
 
+/** The values of `CDKTF_MESOS_COMMIT` in the definitions from which the masters start tasks. */
+function toldCommits({ masters }: Story): string[] {
+  const texts = masters.flatMap(({ disk }) =>
+    disk
+      .list(PATHS.tasks)
+      .flatMap((file) => (file.endsWith(".json") ? disk.read(`${PATHS.tasks}/${file}`) : [])),
+  );
+  return [...new Set(texts.join().match(/(?<="CDKTF_MESOS_COMMIT","value":")\w+/g))];
+}
+
 it.each([1, 3])("only versions that have served count at a time of a failed deploy (%d masters)", (masters) =>
   Story.play(async (story) => {
     await deploy(story, 1, { worker: "good-0", web: "good-0" });
@@ -82,6 +92,7 @@ it.each([1, 3])(
       const history = mergedHistory(await Promise.all(story.masters.map(historyOf)));
 
       expect(await commits(story)).toEqual({ web: "1", worker: "1" });
+      expect(toldCommits(story)).toEqual([commitOf(1).id]);
       expect(history.releases.map(({ action, person }) => `${action} ${person}`)).toEqual([
         "deploy a@example.com",
         "deploy a@example.com",

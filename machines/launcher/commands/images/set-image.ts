@@ -2,12 +2,14 @@ import { isFolderImage } from "../../../protocol/pin-format";
 import { labelOf } from "../../../runtime/model/definition";
 import { type Handler, Refusal } from "../../api/handler";
 import { jobFile, readJobDefinition } from "../../jobs/job-files";
+import { withCommit } from "../../model/commit-variable";
 import { readDefinition, readService } from "../../model/declared";
 import { currentOf } from "../../pins/current";
 import { noteImage } from "../../pins/history";
 import { withImage } from "../../pins/other-image";
 import { isDigest, pinFile, tagOf } from "../../pins/pins";
 import { recordImage } from "../../releases/record";
+import { formerCommit } from "../../releases/version-commit";
 import { withTaskLock, type Context, Failure, requireName } from "../command";
 import { isJob, requireCurrent, requireUndamaged } from "../services/service-files";
 import { switchTo } from "../services/switch-to";
@@ -26,7 +28,8 @@ export const setImage: Handler<"set-image"> = {
 };
 
 async function setOfJob(context: Context, job: string, image: string): Promise<void> {
-  const definition = withImage(job, readJobDefinition(context, job), image, false);
+  const changed = withImage(job, readJobDefinition(context, job), image, false);
+  const definition = withCommit(changed, formerCommit(context, job, changed));
   leaveDigest(context, job, image);
   context.files.write(jobFile(context, job, "json"), `${JSON.stringify(definition)}\n`);
   await context.launcher.reload(job);
@@ -44,9 +47,9 @@ async function setOfService(
     throw new Failure(`${name}: this master has no definition of it; deploy again`);
   if (isChangedAfter(service, generation))
     throw new Failure(`${name} was changed after ${generation} in UTC; try again when no deploy is running`);
-  const definitions = service.wanted.map(({ id }) =>
-    withImage(name, readDefinition(context, id), image, true),
-  );
+  const changed = service.wanted.map(({ id }) => withImage(name, readDefinition(context, id), image, true));
+  const commit = changed[0] && formerCommit(context, name, changed[0]);
+  const definitions = changed.map((one) => withCommit(one, commit));
   // A master that has only missed this same command catches up.
   const hashes = new Set(definitions.map((one) => labelOf(one, "definition")));
   const view = await context.launcher.view(0, name);

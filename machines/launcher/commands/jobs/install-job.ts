@@ -20,6 +20,7 @@ import {
   writeFormerHashes,
 } from "../../jobs/job-files";
 import type { SharedJob } from "../../jobs/shared-runs";
+import { withCommit } from "../../model/commit-variable";
 import { isDamaged } from "../../model/damage";
 import { derive, hashOf } from "../../model/derivation";
 import { followsVolume, isSameWork } from "../../model/moves";
@@ -29,6 +30,7 @@ import { pruneArchives } from "../../model/task-files";
 import { chosenPin, installPin, pulledImage } from "../../pins/installation";
 import { withImage } from "../../pins/other-image";
 import { recordInstallation } from "../../releases/record";
+import { deployedCommit } from "../../releases/version-commit";
 import { giveUpService } from "../change-of-kind";
 import { type Context, Failure, requireName } from "../command";
 import { noteJobVersion } from "../images/versions";
@@ -68,7 +70,8 @@ async function install(
   const declared = withSecrets(derive(spec, job, hash), upload);
   const pin = chosenPin(context, job, declared, options);
   const image = pulledImage(pin);
-  const definition = image === undefined ? declared : withImage(job, declared, image, false);
+  const pulled = image === undefined ? declared : withImage(job, declared, image, false);
+  const definition = withCommit(pulled, deployedCommit(context, job, pulled, options.by?.commit));
 
   await giveUpService(context, job, options.owner);
   installFiles(context, job, definition, upload);

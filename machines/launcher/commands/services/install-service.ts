@@ -6,6 +6,7 @@ import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";
 import { handOverFile, leftDownFile } from "../../hand-over/files";
 import { preserveState, preservedState, staysDown, takeOverRoutes } from "../../hand-over/services";
+import { withCommit } from "../../model/commit-variable";
 import { readCompletion, writeCompletion } from "../../model/completion";
 import { inUse, readDefinition, readService, type Service } from "../../model/declared";
 import { derive, hashOf } from "../../model/derivation";
@@ -15,6 +16,7 @@ import { dropFormerSharers } from "../../model/sharers";
 import { chosenPin, installPin, pulledImage } from "../../pins/installation";
 import { withImage } from "../../pins/other-image";
 import { recordInstallation } from "../../releases/record";
+import { deployedCommit } from "../../releases/version-commit";
 import { prepareRoutes } from "../../routes/service-routes";
 import { offerRoutes, takenRoutes } from "../../routes/versions";
 import { widenRoutes } from "../../scaling/apply";
@@ -75,7 +77,8 @@ async function install(
   const declared = withSecrets(derive(spec, name, hashOf(spec)), upload);
   const pin = chosenPin(context, name, declared, options);
   const image = pulledImage(pin);
-  const first = image === undefined ? declared : withImage(name, declared, image, true);
+  const pulled = image === undefined ? declared : withImage(name, declared, image, true);
+  const first = withCommit(pulled, deployedCommit(context, name, pulled, options.by?.commit));
   const taskOf = taskChooser(service, generation);
   const tasksOf = (length: number) =>
     Array.from({ length }, (_, index) => taskOf(`${name}-${index + 1}`, first));
