@@ -1,6 +1,7 @@
 import { withEventTexts } from "../../../machines/protocol/provisioner-events";
 import { print } from "../../../client/terminal/print";
 import { printable } from "../../../client/terminal/text";
+import { environmentsIn } from "../../../client/stacks/environments";
 import { withConstructPaths } from "../../../client/stacks/template";
 import { diagnosticsIn, isCondition } from "../../../client/terraform/diagnostics";
 import type { PlannedStack } from "../../../client/terraform/stack-runner";
@@ -54,7 +55,7 @@ export function startProgress(planned: PlannedStack, { verbose }: { readonly ver
       clearInterval(timer);
       tracker.end(outcome);
       view.end?.(tracker.rows);
-      warningsIn(others).forEach(print);
+      warningsIn(others, environmentsIn(planned.folder) !== undefined).forEach(print);
       print(outcome === "done" ? `${planned.name}: done in ${timeOf({ began: 0 }, now())}` : "");
     },
   };
@@ -68,10 +69,15 @@ export function canRedraw(
   return isTTY === true && TERM !== "dumb" && ["", "0", "false"].includes(CI);
 }
 
-/** Terraform's own warnings, which it prints before its summary. The one about `-target` is left out, as our commands deploy the rest too. */
-function warningsIn(lines: readonly string[]): string[] {
+/**
+ * Terraform's own warnings, which it prints before its summary. The one about `-target` is left out, as our commands deploy the rest too.
+ *
+ * @param hasEnvironments whether the file of variables also has those of other environments, which this stack does not declare
+ */
+export function warningsIn(lines: readonly string[], hasEnvironments: boolean): string[] {
   const end = lines.findIndex((line) => /^(?:Apply|Destroy) complete!/.test(line));
   return diagnosticsIn(end < 0 ? lines : lines.slice(0, end))
     .filter(({ isError, summary }) => !isError && summary !== "Applied changes may be incomplete")
+    .filter(({ summary }) => !(hasEnvironments && /^Values? for undeclared variables?$/.test(summary)))
     .map((one) => `warning: ${[...(isCondition(one) ? [] : [one.summary]), ...one.detail].join("\n  ")}`);
 }
