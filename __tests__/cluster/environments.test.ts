@@ -25,6 +25,9 @@ import { testCluster } from "../support/stacks";
 
 const NAMES = ["staging", "pr-*"];
 
+/** The preview with the longest prefix. */
+const LONGEST = `pr${"-a".repeat(17)}`;
+
 const hosts = (stack: TerraformStack, host = "192.0.2.11") =>
   new HostCluster(stack, "Mesos", {
     clusterName: "blog",
@@ -79,14 +82,16 @@ describe("the choice of an environment", () => {
   it.each([
     [[], "production"],
     [["web", "blog"], "production"],
-    [["staging-web", "pr", "pr-", "pr-*", "pr-a-b", "PR-1"], "production"],
+    [["staging-web", "pr", "pr-", "pr-*", "pr-a--b", "pr-a-", "PR-1"], "production"],
     [["staging"], "staging"],
     [["web", "pr-12"], "pr-12"],
+    [["pr-12-blog-web", "pr-12"], "pr-12"],
+    [["pr-fix-login", "pr-fix--login-blog-web"], "pr-fix-login"],
   ])("takes %j as %s", (named, name) => {
     expect(program(named).environment).toMatchObject({
       name,
       isProduction: name === "production",
-      isPreview: name === "pr-12",
+      isPreview: name.startsWith("pr-"),
     });
   });
 
@@ -111,12 +116,13 @@ describe("the choice of an environment", () => {
 
   it("refuses two at once, and a long name of a preview", () => {
     expect(() => program(["staging", "pr-1"])).toThrow(/got staging and pr-1/);
-    expect(() => program(["pr-1234567890123"])).toThrow(/at most 12 characters/);
+    expect(() => program([`${LONGEST}x`])).toThrow(/at most 36 characters/);
   });
 
   it.each([
     [[], /1 to 20 entries/],
     [["eu-staging"], /be words/],
+    [["fix-login"], /for previews of such names, write "fix-\*"/],
     [["*"], /be words/],
     [["production"], /leave out production/],
     [["pr", "pr-*"], /another word/],
@@ -142,6 +148,23 @@ describe("the choice of an environment", () => {
       environmentOf(NAMES, one),
     );
     expect(owners).toEqual(["pr-1", "pr-12", "production", "production"]);
+  });
+
+  it("tells the services and volumes of pr-fix from those of pr-fix-login", () => {
+    const [short, long] = [program(["pr-fix"]), program(["pr-fix-login"])];
+    const names = [short.task({ taskName: "login-web" }), long.task()].map(({ taskName }) => taskName);
+
+    expect(names).toEqual(["pr-fix-login-web", "pr-fix--login-web"]);
+    expect(names.map((one) => environmentOf(NAMES, one))).toEqual(["pr-fix", "pr-fix-login"]);
+    expect(() => Volume.fromId(short.cluster, "pr-fix--login-data@agent-1")).toThrow(/of pr-fix,/);
+    expect(() => Volume.fromId(long.cluster, "pr-fix-login-data@agent-1")).toThrow(/of pr-fix-login,/);
+  });
+
+  it("takes a pattern of another word, and production's stack for production", () => {
+    expect(program(["fix-login"], hosts, ["fix-*"]).environment.name).toBe("fix-login");
+    process.env[NAMED_VARIABLE] = '["app-main-eu"]';
+    const production = new TerraformStack(Testing.app(), "app-main-eu");
+    expect(new Environment(production, "Environment", { names: ["app-*"] }).isProduction).toBe(true);
   });
 });
 
@@ -352,6 +375,68 @@ describe("an environment on production's cluster", () => {
   });
 });
 
+describe("the longest names that production accepts", () => {
+  const compose = `services: { web: { image: "example/web:1", volumes: ["uploads:/uploads"] }, ${"s".repeat(60)}: { image: "a:1" } }
+volumes: { uploads: {} }`;
+
+  it.each([
+    ["production", hosts],
+    ["staging", hosts],
+    ["pr-10", hosts],
+    [LONGEST, hosts],
+    [LONGEST, onAws],
+  ])("work in %s", (name, create) => {
+    const { task, stack, cluster, synth } = program([name], create);
+    if (create === onAws) new AwsProvider(stack, "Aws", { region: "eu-west-1" });
+    const volume = new Volume(stack, "Data", {
+      cluster,
+      volumeName: "v".repeat(32),
+      ...(create === onAws && { sizeGiB: 1 }),
+    });
+    const [first, second, jobName] = ["t".repeat(62) + "1", "t".repeat(62) + "2", "j".repeat(63)];
+    const image = TaskImage.fromFolder(writeProject({ Dockerfile: "FROM scratch\n" }), {
+      name: "i".repeat(63),
+    });
+    new MesosJob(stack, "Job", { cluster, jobName, image });
+    task({ taskName: first, application: "a".repeat(63), ports: [80], volumes: [{ volume, path: "/data" }] });
+    task({ taskName: second, links: [{ taskName: first, port: 80 }], startAfterJobs: [jobName] });
+    const password = TaskSecret.fromVariable(stack, "key");
+    const schedule = { schedule: "04:00", timeZone: "UTC", keep: 1 };
+    new VolumeBackup(stack, "Backup", { volume, password, repository: `/backups/${name}`, ...schedule });
+    const props = {
+      cluster,
+      applicationName: "c".repeat(27),
+      files: [writeProject({ "compose.yaml": compose })],
+    };
+    const application = withKnownImages(() => new ComposeApplication(stack, "Application", props));
+    const volumes = [volume, application.volume].map((one) => one?.volumeName ?? "");
+    const names = [...installed(synth()).map((one) => one.name), ...volumes];
+
+    expect(new Set(names).size).toBe(8);
+    for (const one of names) expect([environmentOf(NAMES, one), one.length <= 63]).toEqual([name, true]);
+  });
+
+  it.each(["pr-9", "pr-10", "staging"])("stay readable in %s", (name) => {
+    const { stack, cluster } = program([name]);
+    const files = [writeProject({ "compose.yaml": compose })];
+    const props = { cluster, applicationName: "customer-portal-server", files };
+    const application = withKnownImages(() => new ComposeApplication(stack, "Application", props));
+
+    expect([application.task("web").taskName, application.volume?.volumeName]).toEqual([
+      `${name}-customer-portal-server-web`,
+      `${name}-customer-portal-server-data`,
+    ]);
+  });
+
+  it("are the longest in other environments too, unless they begin with the environment's", () => {
+    const { stack, cluster } = program(["pr-fix-login"]);
+    const add = (volumeName: string) => new Volume(stack, volumeName, { cluster, volumeName }).volumeName;
+
+    expect(() => add("v".repeat(33))).toThrow(/at most 32 characters, got "v+"/);
+    expect(add(`pr-fix-login-${"v".repeat(32)}`)).toBe(`pr-fix--login-${"v".repeat(32)}`);
+  });
+});
+
 it("an environment with a cluster of its own keeps its names and its routes", () => {
   process.env[NAMED_VARIABLE] = '["staging"]';
   const environment = new Environment(new TerraformStack(Testing.app(), "blog"), "Environment", {
@@ -429,6 +514,21 @@ configs:
       ...["key", "password", "token"].map((one) => `${one}-of-${group}`),
     ]);
     expect(new Set(read)).toEqual(new Set([group]));
+  });
+
+  it("leaves its ports closed in staging, with the portCidrs that new writes", () => {
+    const files = [
+      writeProject({ "compose.yaml": 'services: { web: { image: "a:1", ports: ["8080:80", "2222:22"] } }' }),
+    ];
+    const published = (name: string) => {
+      const { stack, cluster, synth } = program([name]);
+      const services = { web: { routes: [{ host: `${name}.example.com`, port: 80 }] } };
+      const props = { cluster, files, services, portCidrs: ["192.0.2.1/32"] };
+      withKnownImages(() => new ComposeApplication(stack, "Notes", props));
+      return JSON.stringify(synth()).includes("2222");
+    };
+
+    expect(["production", "staging"].map(published)).toEqual([true, false]);
   });
 
   it("needs none of production's files, and does not fall back on them", () => {

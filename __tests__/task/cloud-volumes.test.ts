@@ -88,7 +88,7 @@ describe("a volume on AWS", () => {
 
     expect(volume._place).toMatchObject({ resource, folder });
     expect(resource).toBe("volume-db@agent-spot-1");
-    expect(() => (imported as MesosCluster).addVolume("x")).toThrow("write new Volume(");
+    expect(() => (imported as MesosCluster).addVolume("x")).toThrow("must have known agents");
     expect(() => Volume.fromId(own, volume.volumeId)).toThrow("must be imported");
     expect(() => Volume.fromId(imported, "db@agent-2")).toThrow("must name one agent for each volume");
   });

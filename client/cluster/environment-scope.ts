@@ -3,8 +3,11 @@ import {
   environmentOf,
   type EnvironmentsRecord,
   groupOf,
+  isEnvironment,
   isPreview,
+  nameIn,
   PRODUCTION,
+  withoutEnvironment,
 } from "../../lib/contracts/environment-format";
 import type { History } from "../../lib/contracts/release-format";
 
@@ -30,19 +33,20 @@ export function isInScope({ scope }: { readonly scope?: EnvironmentScope }, name
   return scope === undefined || environmentOf(scope.names, name) === scope.chosen;
 }
 
-/** The name of a service or a job as the program declares it, without that of its environment. */
-export function declaredName({ scope }: { readonly scope?: EnvironmentScope }, name: string): string {
-  const environment = environmentOf(scope?.names ?? [], name);
-  return environment === PRODUCTION ? name : name.slice(environment.length + 1);
+/** The name that a service or a job of one environment has in another. */
+export function counterpartOf(name: string, from?: EnvironmentScope, to?: EnvironmentScope): string {
+  return nameIn(to?.chosen ?? PRODUCTION, withoutEnvironment(from?.chosen ?? PRODUCTION, name));
 }
 
 /** The part of the masters' history that is about the command's environment. A change of no task and no stack counts as production's. */
 export function historyInScope(cluster: { readonly scope?: EnvironmentScope }, history: History): History {
+  const { names = [], chosen = PRODUCTION } = cluster.scope ?? {};
+  const isOwnStack = (stack: string) => (isEnvironment(names, stack) ? stack : PRODUCTION) === chosen;
   return {
     ...history,
     base: history.base.filter(({ name }) => isInScope(cluster, name)),
     releases: history.releases.filter(({ tasks, stack = "" }) =>
-      tasks.length === 0 ? isInScope(cluster, stack) : tasks.some(({ name }) => isInScope(cluster, name)),
+      tasks.length === 0 ? isOwnStack(stack) : tasks.some(({ name }) => isInScope(cluster, name)),
     ),
   };
 }

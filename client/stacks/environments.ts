@@ -44,7 +44,10 @@ export function ofChosenEnvironment(folder: string, stacks: readonly string[]): 
   const others = stacks.filter((name) => environmentsIn(path.join(folder, name))?.chosen === name);
   const ofShell = environmentOfShell();
   if (ofShell !== undefined && others.includes(ofShell)) return [ofShell];
-  const named = namedStacks(process.env).find((name) => name !== PRODUCTION && others.includes(name));
+  // Sorted, `pr-12` comes before the full names of its services.
+  const named = namedStacks(process.env)
+    .sort()
+    .find((name) => name !== PRODUCTION && others.includes(name));
   return named === undefined
     ? stacks.filter((name) => name === PRODUCTION || !others.includes(name))
     : [named];

@@ -4,23 +4,16 @@ import { ValidationError } from "../errors";
 import { isOwnerName } from "../private/owner-name";
 import { validateKind, validateKinds } from "../private/property-kinds";
 import { checkedProps } from "../private/checked-props";
-import { guestOn, nameOn } from "../private/environments";
-import { TaskRegistry } from "../deployment/task-registry";
+import { guestOn, nameOn, ownPart } from "../private/environments";
 import { validateStack } from "../task/properties/resolve-task";
-import { Volumes } from "../task/volumes/volumes";
+import { addVolume, type AnyVolumeProps } from "./add-volume";
 import { ImportedCluster } from "./imported/imported-cluster";
 import type { IMesosCluster } from "../task/i-mesos-cluster";
-import {
-  type HostVolumeProps,
-  type IVolume,
-  PlacedVolume,
-  type VolumePlace,
-  type VolumeProps,
-} from "../task/volumes/volume";
+import { type IVolume, PlacedVolume, type VolumePlace } from "../task/volumes/volume";
 import { invalid } from "../private/value-checks";
 
-/** Properties for `Volume`. `host` is only for hosts of your own, and the options of `VolumeProps` are only for AWS. */
-export interface ClusterVolumeProps extends VolumeProps, HostVolumeProps {
+/** Properties for `Volume`. */
+export interface ClusterVolumeProps extends AnyVolumeProps {
   /** The cluster: one of this stack, or the result of `MesosCluster.fromCluster` or `fromProject`. */
   readonly cluster: IMesosCluster;
   /**
@@ -53,7 +46,7 @@ export class Volume extends Construct implements IVolume {
     validateKind(cluster, "volumeId", volumeId, { kind: "text", isRequired: true });
     const [, name = "", host = ""] = /^([^@]+)@([A-Za-z0-9._-]{1,253})$/.exec(volumeId) ?? [];
     const rule = 'be that of a volume, like "notes-data@agent-1", and known at synth';
-    if (!isOwnerName(name)) throw invalid(cluster, "volumeId", rule, volumeId);
+    if (!isOwnerName(name, ownPart(cluster, name))) throw invalid(cluster, "volumeId", rule, volumeId);
     if (nameOn(cluster, name) !== name) {
       const fix = "declare a new Volume in environment.stack, so that it cannot change production's data";
       throw invalid(cluster, "volumeId", `be that of a volume of ${guestOn(cluster)}`, volumeId, fix);
@@ -79,16 +72,7 @@ export class Volume extends Construct implements IVolume {
     validateKinds(this, props, { required: { cluster: "object", volumeName: "text" }, optional: {} });
     validateStack(this, props);
     const { cluster, volumeName, ...options } = props;
-    const volumes = Volumes.of(cluster);
-    if (volumes === undefined) {
-      const fix =
-        "import it with MesosCluster.fromCluster or fromProject, or add the volume in its own stack and use Volume.fromId";
-      throw invalid(this, "cluster", "have known agents to hold a volume", cluster.node.path, fix);
-    }
-    const { isOnAws } = volumes.agents;
-    checkedProps(this, isOnAws ? "VolumeProps" : "HostVolumeProps", options);
-    TaskRegistry.of(cluster).files.requireGate();
-    const volume = volumes.add(volumeName, options);
+    const volume = addVolume(this, cluster, volumeName, options);
     this.volumeName = volume.volumeName;
     this.volumeId = volume.volumeId;
     this._place = volume._place;

@@ -2,7 +2,7 @@ import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { PropertyError, ValidationError } from "../errors";
 import { validateNetworks, validateRouteNetworks } from "../network/cidr-checks";
-import { declaredName, guestOn } from "../private/environments";
+import { declaredName, guestOn, ownPart } from "../private/environments";
 import { TaskRegistry } from "../deployment/task-registry";
 import { validateProtection } from "../task/properties/protection-checks";
 import { TASK_RULES } from "../task/properties/task-rules";
@@ -52,8 +52,10 @@ const OPTIONS = [
   ...Object.entries(TASK_RULES).map(([name, { kind }]) => [name, kind] as const),
 ];
 
+const NAME = /^[a-z](?:[a-z0-9-]*[a-z0-9])?$/;
+
 /** With `-data`, it must be the name of a volume. */
-const NAME = /^[a-z](?:[a-z0-9-]{0,25}[a-z0-9])?$/;
+const LONGEST_NAME = 27;
 
 /**
  * The name of an application.
@@ -67,9 +69,9 @@ export function applicationNameOf(scope: Construct, props: ComposeApplicationPro
       .replace(/(?<=[a-z\d])(?=[A-Z])|[_ .]/g, "-")
       .toLowerCase();
   const applicationName = declaredName(scope, props.cluster, "applicationName", given);
-  if (!NAME.test(applicationName)) {
-    const rule = "be at most 27 lower-case letters, digits and hyphens that begin with a letter";
-    throw invalid(scope, "applicationName", rule, applicationName, "set another one");
+  if (!NAME.test(applicationName) || ownPart(props.cluster, given).length > LONGEST_NAME) {
+    const rule = `be at most ${LONGEST_NAME} lower-case letters, digits and hyphens that begin with a letter`;
+    throw invalid(scope, "applicationName", rule, given, "set another one");
   }
   return applicationName;
 }

@@ -1,5 +1,5 @@
 /** The kinds of host names that routes tell apart. */
-import { groupOf, isPreview, LONGEST_WORD } from "./environment-format";
+import { groupOf, isPreview, LONGEST_PREVIEW } from "./environment-format";
 
 /**
  * Top-level names that are reserved for private use or examples, and those that many private networks use, as a regular expression.
@@ -24,7 +24,7 @@ const PUBLIC_SUFFIX = `[.](?:(?!${PRIVATE_DOMAIN}$)[^.]+|(?:com?|net|org)[.][a-z
  */
 export function environmentHosts(names: readonly string[], isWildcard: boolean): string {
   const words = names.map((name) =>
-    isPreview(name) ? `${groupOf(name)}-[a-z0-9]{1,${LONGEST_WORD}}(?![^.]*${PUBLIC_SUFFIX})` : name,
+    isPreview(name) ? `${groupOf(name)}-[a-z0-9]{1,${LONGEST_PREVIEW}}(?![^.]*${PUBLIC_SUFFIX})` : name,
   );
   const before = isWildcard ? "[^.]*[^a-z0-9.]" : ".*[^a-z0-9]";
   // No longer name is valid, and the search in it would be slow.

@@ -9,7 +9,9 @@ import {
   ENVIRONMENTS_FILE,
   type EnvironmentsRecord,
   groupOf,
+  nameIn,
   PRODUCTION,
+  withoutEnvironment,
 } from "../contracts/environment-format";
 import { ValidationError } from "../errors";
 import { invalid } from "./value-checks";
@@ -62,7 +64,12 @@ export function nameOn(cluster: IConstruct, name: string): string {
   const guest = guestOn(cluster);
   // A value of the wrong kind has its own error.
   if (guest === undefined || typeof name !== "string" || name === "") return name;
-  return name.startsWith(`${guest}-`) ? name : `${guest}-${name}`;
+  return nameIn(guest, name);
+}
+
+/** The part of such a name that a limit on its length applies to, so that every environment accepts the names of production. */
+export function ownPart(cluster: IConstruct, name: string): string {
+  return withoutEnvironment(guestOn(cluster) ?? PRODUCTION, name);
 }
 
 /**

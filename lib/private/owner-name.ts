@@ -6,15 +6,20 @@ const MAX_LENGTH = 32;
 
 const NAME = /^[a-z](?:[a-z0-9-]*[a-z0-9])?$/;
 
-/** Whether a name can be the prefix of every AWS name and tag. */
-export function isOwnerName(name: string): boolean {
-  return name.length <= MAX_LENGTH && NAME.test(name);
+/**
+ * Whether a name can be the prefix of every AWS name and tag.
+ *
+ * @param counted the part whose length is limited
+ */
+export function isOwnerName(name: string, counted = name): boolean {
+  return counted.length <= MAX_LENGTH && NAME.test(name);
 }
 
-/** Refuses a name that cannot be the prefix of every AWS name and tag. */
-export function validateOwnerName(scope: IConstruct, property: string, name: string): void {
+/** Refuses any other name. */
+export function validateOwnerName(scope: IConstruct, property: string, name: string, counted = name): void {
   validateKnown(scope, property, name);
-  if (name.length > MAX_LENGTH) throw invalid(scope, property, `have at most ${MAX_LENGTH} characters`, name);
+  if (counted.length > MAX_LENGTH)
+    throw invalid(scope, property, `have at most ${MAX_LENGTH} characters`, counted);
   const rule = "be lower-case letters, digits and hyphens, begin with a letter and not end in a hyphen";
   if (!NAME.test(name)) throw invalid(scope, property, rule, name);
 }

@@ -8,6 +8,7 @@ export const PROPERTY_NAMES = {
   AgentGroup: "groupName agents:MesosHost[] agentAddresses:[] agentResources:MachineSize",
   AgentGroupProps: "agentType agentCount:number agentResources:MachineSize spot:boolean subnetIds:[] rootDiskGiB:number",
   AlertOptions: "mail:MailOptions slack:TaskSecret teams:TaskSecret discord:TaskSecret ntfy:TaskSecret webhook:TaskSecret heartbeat:TaskSecret links:TaskLink[] clusterAccess:ClusterAccess[]",
+  AnyVolumeProps: "sizeGiB:number agent:number master:number agentGroup deviceName deleteOnRemoval:boolean useKeptData:boolean startEmpty:boolean host",
   AptPackage: "packageName version url keyUrl keyFingerprint",
   ClusterHost: "address host name instanceId port:number user privateKeyFile",
   ClusterReferenceOptions: "ssh:SshAccess provider:TerraformProvider directory repair protection:Protection fixedAddresses:boolean forget:boolean dependsOn:ITerraformDependable[]",

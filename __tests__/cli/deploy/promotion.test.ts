@@ -1,5 +1,6 @@
 import { type Sides, testedImage, testedPin, type Wanted } from "../../../cli/deploy/promotion/rules";
 import type { ImageVersion } from "../../../client/cluster/image-versions";
+import { nameIn } from "../../../lib/contracts/environment-format";
 import { tagIn } from "../../../lib/contracts/image-build";
 import type { ListedPin } from "../../../machines/protocol/pin-format";
 
@@ -43,6 +44,13 @@ describe("an image from a folder", () => {
 
   it("is found on a cluster of staging's own, where names have no prefix", () => {
     expect(() => testedImage({ ...sides({ web: OLD }), cluster: {} }, WEB)).toThrow(`web runs ${OLD}`);
+  });
+
+  it("is found for a service whose name staging has shortened", () => {
+    const task = "w".repeat(63);
+    const given = sides({ [nameIn("staging", task)]: OLD, "staging-other": NEW });
+
+    expect(() => testedImage(given, { ...WEB, tasks: [task] })).toThrow(`runs ${OLD}`);
   });
 
   it.each<[string, Sides, Partial<Wanted>, RegExp]>([

@@ -144,12 +144,17 @@ describe("the scope of a command", () => {
       { id: "1", stack: "blog", tasks: [{ name: "web" }] },
       { id: "2", tasks: [{ name: "staging-web" }] },
       { id: "3", stack: "staging", tasks: [] },
+      { id: "4", stack: "pr-fix-login", tasks: [] },
     ];
     const history = { base: [], releases, ancestries: [] } as unknown as History;
     const ids = (scope: DeployedCluster["scope"]) =>
       historyInScope({ scope }, history).releases.map(({ id }) => id);
 
-    expect([record, guestScope("staging")].map(ids)).toEqual([["1"], ["2", "3"]]);
+    expect([{ ...record, names: ["staging", "pr-*"] }, guestScope("staging")].map(ids)).toEqual([
+      ["1"],
+      ["2", "3"],
+    ]);
+    expect(["pr-fix", "pr-fix-login"].map(guestScope).map(ids)).toEqual([[], ["4"]]);
   });
 
   it("has only its data, while production also sees what others have left", () => {

@@ -45,6 +45,7 @@ describe("beside production's routes for any host, in HAProxy and in a rehearsal
       404,
       "pr-2.example.com PR-2.Example.com.:80 api.pr-2.example.com blog-pr-2-api.example.co.uk pr-2.lan pr-2",
     ],
+    [404, "pr-fix-login.example.com pr-authentication-fix.example.com pr-fix-login.shops.lan"],
     [404, "staging.example.com example-staging.com staging dev.blog.dev"],
     [404, "pr-2.shops.lan a-staging.shops.lan api.pr-1.example.com"],
     ["pr-1-web", "pr-1.example.com"],

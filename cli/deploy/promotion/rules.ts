@@ -1,5 +1,5 @@
 /** Decides whether a deploy would ship exactly what another environment runs. */
-import { declaredName, type EnvironmentScope } from "../../../client/cluster/environment-scope";
+import { counterpartOf, type EnvironmentScope } from "../../../client/cluster/environment-scope";
 import { shortDigest } from "../../../client/cluster/pins";
 import { tagIn } from "../../../lib/contracts/image-build";
 import { parseImageName } from "../../../lib/contracts/image-name";
@@ -33,9 +33,12 @@ export type Sides = Pick<Source, "name" | "images" | "pins"> & {
   readonly target: { readonly scope?: EnvironmentScope };
 };
 
-/** Whether a task of the source is the same in the program as one of the target. */
+/** Whether a task of the source is the same in the program as one of the target. Either name may be shortened. */
 function isCounterpart({ cluster, target }: Sides, ofSource: string, ofTarget: string): boolean {
-  return declaredName(cluster, ofSource) === declaredName(target, ofTarget);
+  return (
+    counterpartOf(ofSource, cluster.scope, target.scope) === ofTarget ||
+    counterpartOf(ofTarget, target.scope, cluster.scope) === ofSource
+  );
 }
 
 /**

@@ -3,8 +3,10 @@ import { TerraformStack } from "cdktf";
 import type { Construct } from "constructs";
 import {
   ENVIRONMENT_VARIABLE,
+  environmentOf,
   groupOf,
   isEnvironment,
+  LONGEST_PREVIEW,
   LONGEST_WORD,
   namedEnvironment,
   PRODUCTION,
@@ -23,14 +25,18 @@ export function validateNames(scope: Construct, names: readonly string[]): strin
   validateKnownList(scope, "names", names);
   if (names.length === 0 || names.length > MOST_NAMES)
     throw invalid(scope, "names", `have 1 to ${MOST_NAMES} entries`, names.length);
+  const stack = TerraformStack.of(scope).node.id;
   for (const [index, name] of names.entries()) {
     const rule = `be words of at most ${LONGEST_WORD} lower-case letters and digits, like "staging", or patterns like "pr-*"`;
-    if (!NAME.test(name)) throw invalid(scope, "names", rule, name, "write such a name in the program");
+    const fix = /^[a-z0-9]+-[a-z0-9]/.test(name)
+      ? `for previews of such names, write "${groupOf(name)}-*"`
+      : "write such a name in the program";
+    if (!NAME.test(name)) throw invalid(scope, "names", rule, name, fix);
     if (groupOf(name) === PRODUCTION)
       throw invalid(scope, "names", "leave out production, which every program has", name);
     if (names.slice(0, index).map(groupOf).includes(groupOf(name)))
       throw invalid(scope, "names", "each begin with another word", name);
-    if (isEnvironment([name], TerraformStack.of(scope).node.id))
+    if (environmentOf([name], stack) === stack && stack !== PRODUCTION)
       throw invalid(scope, "names", "differ from the name of production's stack", name);
   }
   return [...names];
@@ -45,14 +51,14 @@ export function chosenEnvironment(scope: Construct, names: readonly string[]): s
     throw new ValidationError(
       scope,
       `${ENVIRONMENT_VARIABLE} must be one of ${[PRODUCTION, ...names].join(", ")}, got ${JSON.stringify(wanted)}; ` +
-        "a * matches only lower-case letters and digits",
+        "a * matches only lower-case letters, digits and single hyphens between them",
     );
   const { chosen, refusal } = namedEnvironment(env, names, (one) => one === TerraformStack.of(scope).node.id);
   if (refusal !== undefined) throw new ValidationError(scope, refusal);
-  if (chosen.length > groupOf(chosen).length + 1 + LONGEST_WORD)
+  if (chosen.length > LONGEST_PREVIEW)
     throw new ValidationError(
       scope,
-      `the name of a preview must have at most ${LONGEST_WORD} characters after its hyphen, got ${JSON.stringify(chosen)}`,
+      `the name of a preview must have at most ${LONGEST_PREVIEW} characters, got ${JSON.stringify(chosen)}; choose a shorter one`,
     );
   return chosen;
 }

@@ -9,6 +9,8 @@ import { childOf } from "../../private/shared-children";
 import { writeAtSynth } from "../../private/synth-output";
 import { TaskRegistry } from "../../deployment/task-registry";
 import type { IMesosCluster } from "../../task/i-mesos-cluster";
+import type { IVolume } from "../../task/volumes/volume";
+import type { AnyVolumeProps } from "../add-volume";
 import { chosenEnvironment, validateNames } from "./choice";
 import { EnvironmentStack } from "./environment-stack";
 import { guestCluster } from "./guest-cluster";
@@ -18,9 +20,20 @@ export interface EnvironmentProps {
   /**
    * The environments besides production, at most 20. Each is a word of at most 12 lower-case letters and digits, like `staging`.
    *
-   * A word with `-*`, like `pr-*`, stands for previews such as `pr-12`. The `*` matches at most 12 lower-case letters and digits.
+   * A word with `-*`, like `pr-*`, stands for previews such as `pr-12` and `pr-fix-login`. Their names have at most 36 lower-case
+   * letters, digits and hyphens.
    */
   readonly names: string[];
+}
+
+/** The result of `Environment.use`. */
+export interface IEnvironmentCluster extends IMesosCluster {
+  /**
+   * Adds a volume to the environment, like `addVolume` of the cluster itself.
+   *
+   * @param volumeName at most 32 lower-case letters, digits and hyphens, beginning with a letter. Another name is another volume
+   */
+  addVolume(volumeName: string, props?: AnyVolumeProps): IVolume;
 }
 
 /**
@@ -69,13 +82,14 @@ export class Environment extends Construct {
    * @param cluster of any stack of the program
    * @throws ValidationError if it is no cluster
    */
-  public use(cluster: IMesosCluster): IMesosCluster {
+  public use(cluster: IMesosCluster): IEnvironmentCluster {
     if ((cluster as Partial<IMesosCluster> | undefined)?._registry === undefined)
       throw new ValidationError(
         this,
         `'cluster' must be a MesosCluster or a HostCluster, got a value of type ${typeof cluster}`,
       );
-    if (TerraformStack.of(cluster) === this.stack) return cluster;
+    // Each class of cluster has `addVolume`, with the options of its kind.
+    if (TerraformStack.of(cluster) === this.stack) return cluster as IEnvironmentCluster;
     return childOf(this.stack, `Cluster-${cluster.clusterName}`, (id) =>
       guestCluster(this.stack, id, cluster),
     );

@@ -8,6 +8,7 @@ import { validateOwnerName } from "../../private/owner-name";
 import type { TerraformData } from "../../private/terraform-data";
 import type { MachineSize } from "../../machine/instance-type";
 import { checkedProps } from "../../private/checked-props";
+import { addVolume, type AnyVolumeProps } from "../add-volume";
 import { validateAgentResources, validateInstanceType } from "../common/agent-size";
 import { TaskRegistry } from "../../deployment/task-registry";
 import { type LauncherOptions, type TaskRegistryProps } from "../../deployment/task-registry-props";
@@ -16,6 +17,7 @@ import { childOf } from "../../private/shared-children";
 import { Outbound } from "../../access/firewall/outbound";
 import { CloudVolumes } from "../../task/volumes/cloud-volumes";
 import { HostVolumes } from "../../task/volumes/host-volumes";
+import type { IVolume } from "../../task/volumes/volume";
 import type { VolumeAgents } from "../../task/volumes/volume-agent";
 import type { Volumes, VolumesProps } from "../../task/volumes/volumes";
 import { otherKeyFiles, validateLogins } from "../../ssh/host-logins";
@@ -24,7 +26,6 @@ import { checkPrivateKey, waitFor } from "../../ssh/private-key";
 import { Protection } from "../../task/properties/protection-options";
 import { resolveSshAccess, type SshAccess, validateHost } from "../../ssh/ssh-access";
 import {
-  shown,
   validateFlag,
   validateForm,
   validateIdentifier,
@@ -181,16 +182,9 @@ export class ImportedCluster extends Construct implements IMesosCluster {
     if (check !== undefined) waitFor(check, [this]);
   }
 
-  /**
-   * For programs whose types are not checked.
-   *
-   * @throws ValidationError always
-   */
-  public addVolume(volumeName: string): never {
-    throw new ValidationError(
-      this,
-      `an imported cluster has no addVolume; write new Volume(stack, id, { cluster, volumeName: ${shown(volumeName)} })`,
-    );
+  /** See `IEnvironmentCluster`. */
+  public addVolume(volumeName: string, props: AnyVolumeProps = {}): IVolume {
+    return addVolume(this, this, volumeName, props);
   }
 }
 

@@ -1,5 +1,5 @@
 import { DEFAULT_START_TIMEOUT_SEC } from "../../task/properties/task-rules";
-import { sha256 } from "../../contracts/hash";
+import { asLabel } from "../../contracts/label";
 import type { SecretSources } from "../../private/secret-sources";
 import type { ComposeServiceOptions } from "./compose-service-options";
 import { Proxies, type ServiceRoutes } from "../proxies/proxies";
@@ -176,6 +176,5 @@ function servicesOf(
 
 /** `APP-SERVICE`, as a label for DNS. */
 export function taskNameOf(application: string, service: string): string {
-  const name = [application, ...(service.toLowerCase().match(/[a-z0-9]+/g) ?? ["service"])].join("-");
-  return name.length <= 63 ? name : `${name.slice(0, 54)}-${sha256(name).slice(0, 8)}`;
+  return asLabel([application, ...(service.toLowerCase().match(/[a-z0-9]+/g) ?? ["service"])].join("-"));
 }

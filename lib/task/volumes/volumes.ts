@@ -4,7 +4,7 @@ import type { VolumeOutput } from "../../contracts/output-format";
 import { VOLUMES_OUTPUT } from "../../contracts/terraform-names";
 import { ValidationError } from "../../errors";
 import { isPreview } from "../../contracts/environment-format";
-import { declaredName, environmentAround } from "../../private/environments";
+import { declaredName, environmentAround, ownPart } from "../../private/environments";
 import { validateOwnerName } from "../../private/owner-name";
 import { validateKind } from "../../private/property-kinds";
 import { childOf } from "../../private/shared-children";
@@ -167,7 +167,7 @@ export abstract class Volumes extends Construct {
   protected validate(name: string, options: VolumeOptions): void {
     const { cluster } = this;
     validateKind(cluster, "volumeName", name, { kind: "text", isRequired: true });
-    validateOwnerName(cluster, "volumeName", name);
+    validateOwnerName(cluster, "volumeName", name, ownPart(cluster, name));
     if (this.node.tryFindChild(name) !== undefined) {
       const fix =
         name === IMAGE_VOLUMES ? "; add it before the tasks that keep their images' VOLUME in it" : "";
