@@ -56,6 +56,7 @@ const THOROUGH = [
   "client/cluster/provisioners/check-downloads.program.ts",
   "client/cluster/provisioners/check-private-key.program.ts",
   "compose/database-versions.program.ts",
+  "environments/recipes.program.ts",
   "exposure/real-router.program.ts",
   "launcher/install/old-checkout.program.ts",
   "rootfs/check-firewall.program.ts",

@@ -32,14 +32,14 @@ new VolumeBackup(stack, "Backup", {
     { actions: ["s3:GetObject", "s3:PutObject", "s3:DeleteObject"], resources: [`arn:aws:s3:::${bucket}/*`] }] }),
 });
 const image = TaskImage.fromFolder("./web");
-const environment = { PGHOST: database.hostName, PGUSER: "postgres" };
+const variables = { PGHOST: database.hostName, PGUSER: "postgres" };
 new MesosTask(stack, "Web", {
-  cluster, taskName: "web", image, environment, secrets: { PGPASSWORD: password },
+  cluster, taskName: "web", image, environment: variables, secrets: { PGPASSWORD: password },
   links: [database.link({ startAfter: true })], replicas: 2, startTimeoutSec: 180,
   routes: [{ port: 3000, healthPath: "/health" }], // for HTTPS, add host: "www.example.com"
 });
 new MesosJob(stack, "Nightly", {
-  cluster, jobName: "nightly", image, environment, secrets: { PGPASSWORD: password },
+  cluster, jobName: "nightly", image, environment: variables, secrets: { PGPASSWORD: password },
   links: [database.link({ startAfter: true })], command: ["node", "nightly.js"], schedule: "03:00", timeZone: "UTC",
 });
 app.synth();

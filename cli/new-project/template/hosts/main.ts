@@ -25,14 +25,14 @@ new VolumeBackup(stack, "Backup", {
 });
 
 const image = TaskImage.fromFolder("./web");
-const environment = { PGHOST: database.hostName, PGUSER: "postgres" };
+const variables = { PGHOST: database.hostName, PGUSER: "postgres" };
 new MesosTask(stack, "Web", {
-  cluster, taskName: "web", image, environment, secrets: { PGPASSWORD: password },
+  cluster, taskName: "web", image, environment: variables, secrets: { PGPASSWORD: password },
   links: [database.link({ startAfter: true })], replicas: 2, spread: true, startTimeoutSec: 180,
   routes: [{ port: 3000, healthPath: "/health" }], // for HTTPS, add host: "www.example.com"
 });
 new MesosJob(stack, "Nightly", {
-  cluster, jobName: "nightly", image, environment, secrets: { PGPASSWORD: password },
+  cluster, jobName: "nightly", image, environment: variables, secrets: { PGPASSWORD: password },
   links: [database.link({ startAfter: true })], command: ["node", "nightly.js"], schedule: "03:00", timeZone: "UTC",
 });
 app.synth();
