@@ -18,7 +18,7 @@ import { serviceData } from "./live-rules/service-data";
 import { unusedKeys } from "./planning/data-folders";
 import { findingLines, type Level, printable } from "./reading/findings";
 import { OutlineComment } from "./service-outline";
-import { CheckoutInputs } from "../deployment/checkout-inputs";
+import { addInputs } from "../deployment/checkout-inputs";
 import { byProminence, firstUrl } from "../deployment/urls";
 import { preserveApplicationName, preservePath } from "../private/rename-guard";
 
@@ -111,7 +111,13 @@ function preserveLiveData(
 ): void {
   const registry = TaskRegistry.of(cluster);
   preserveVariables(registry, scope, plan);
-  for (const { service } of plan.services) CheckoutInputs.add(scope, service.taskName, plan.overrides);
+  for (const { service, mounts } of plan.services) {
+    // In another stack's volume, a source without files has no upload that would note it.
+    const empty = mounts.flatMap(({ upload }) =>
+      upload?.files.length === 0 ? { path: upload.source, files: [] } : [],
+    );
+    addInputs(scope, service.taskName, [...plan.overrides, ...empty]);
+  }
   for (const planned of plan.services)
     DataRecord.of(registry).services.set(planned.service.taskName, {
       ...serviceData(planned, volume, plan.variables),

@@ -1,47 +1,42 @@
+/** The folders and files that the tasks of a stack take from the checkout. The synth only warns of gaps in them: a deploy refuses those. */
 import * as fs from "node:fs";
 import { join, relative } from "node:path";
 import { TerraformStack } from "cdktf";
-import { Construct } from "constructs";
+import type { Construct } from "constructs";
 import { INPUTS_FILE, MOST_IGNORED, type TaskInputs } from "../contracts/checkout-format";
 import { memoized } from "../contracts/memoized";
-import { childOf } from "../private/shared-children";
 import { realPath } from "../private/stack-paths";
 import { warnAtSynth, writeAtSynth } from "../private/synth-output";
 import { originalProject } from "../task/images/image-plan";
 import type { DeployedSource } from "../task/inputs/deployed-source";
 import { SourceCheck } from "../task/inputs/source-check";
 
-/** The folders and files that the tasks of a stack take from the checkout. The synth only warns of gaps in them: a deploy refuses those. */
-export class CheckoutInputs extends Construct {
-  /** Notes sources of a service or a job. */
-  public static add(scope: Construct, taskName: string, sources: readonly DeployedSource[]): void {
-    const stack = TerraformStack.of(scope);
-    const { byTask } = childOf(stack, "MesosCheckout", (id) => new CheckoutInputs(stack, id));
-    if (sources.length > 0) byTask.set(taskName, [...(byTask.get(taskName) ?? []), ...sources]);
-  }
-
-  private readonly byTask = new Map<string, DeployedSource[]>();
-
-  private constructor(scope: Construct, id: string) {
-    super(scope, id);
-    const check = new SourceCheck(originalProject(this) ?? realPath("."));
-    const checked = memoized((source: DeployedSource) => check.of(source));
-    warnAtSynth(this, () =>
-      [...this.byTask.values()]
-        .flat()
-        .flatMap((one) => checked(one).gaps.map((gap) => `a deploy will stop: ${gap}`)),
-    );
-    writeAtSynth(this, (folder) => {
-      const inputs = [...this.byTask]
-        .map(([name, sources]) => [name, inputsOf(sources, checked)] as const)
-        .filter(([, { sources }]) => sources.length > 0);
-      fs.rmSync(join(folder, INPUTS_FILE), { force: true });
-      if (inputs.length === 0) return;
-      fs.mkdirSync(folder, { recursive: true });
-      fs.writeFileSync(join(folder, INPUTS_FILE), JSON.stringify(Object.fromEntries(inputs)));
-    });
-  }
+/** Notes sources of a service or a job. */
+export function addInputs(scope: Construct, taskName: string, sources: readonly DeployedSource[]): void {
+  const byTask = sourcesIn(TerraformStack.of(scope));
+  byTask.set(taskName, [...(byTask.get(taskName) ?? []), ...sources]);
 }
+
+const sourcesIn = memoized((stack: TerraformStack) => {
+  const byTask = new Map<string, DeployedSource[]>();
+  const check = new SourceCheck(originalProject(stack) ?? realPath("."));
+  const checked = memoized((source: DeployedSource) => check.of(source));
+  warnAtSynth(stack, () =>
+    [...byTask.values()]
+      .flat()
+      .flatMap((one) => checked(one).gaps.map((gap) => `a deploy will stop: ${gap}`)),
+  );
+  writeAtSynth(stack, (folder) => {
+    const inputs = [...byTask]
+      .map(([name, sources]) => [name, inputsOf(sources, checked)] as const)
+      .filter(([, { sources }]) => sources.length > 0);
+    fs.rmSync(join(folder, INPUTS_FILE), { force: true });
+    if (inputs.length === 0) return;
+    fs.mkdirSync(folder, { recursive: true });
+    fs.writeFileSync(join(folder, INPUTS_FILE), JSON.stringify(Object.fromEntries(inputs)));
+  });
+  return byTask;
+});
 
 function inputsOf(sources: readonly DeployedSource[], checked: SourceCheck["of"]): TaskInputs {
   const project = realPath(".");

@@ -20,7 +20,7 @@ import type { CompleteTask } from "../task/properties/task-rules";
 import { ApplicationUpdate } from "./application-update";
 import { Applications } from "./applications";
 import { warnOfAwsMistakes } from "./aws-warnings";
-import { CheckoutInputs } from "./checkout-inputs";
+import { addInputs } from "./checkout-inputs";
 import { TaskRegistry } from "./task-registry";
 import { preparationsOf, waitFor } from "./preparations";
 import { childOf } from "../private/shared-children";
@@ -62,7 +62,7 @@ export function declareTask(
   const built = registry.folderImages?.sourceOf(task.image);
   registry.release.add(task.taskName, built?.path ?? ApplicationUpdate.of(scope)?.folder);
   const uploaded = uploadsOf(task).map(({ upload }) => upload.source);
-  CheckoutInputs.add(scope, task.taskName, [built ?? [], task.archive?.sources ?? [], uploaded].flat());
+  addInputs(scope, task.taskName, [built ?? [], task.archive?.sources ?? [], uploaded].flat());
   return [
     registry.teardown.services,
     ...registry.files.upload(),
