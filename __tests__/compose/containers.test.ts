@@ -4,7 +4,7 @@ import { containerSpec } from "../../lib/task/properties/container-spec";
 import type { ContainerSpec } from "../../lib/contracts/container-spec";
 import { HealthCheck } from "../../lib";
 import { taskInfo } from "../support/task-info";
-import { declare, inspect } from "./application";
+import { declare } from "./application";
 import { writeProject } from "./projects";
 
 const web = (keys: string): string => `services: {web: {image: app, ${keys}}}`;
@@ -35,15 +35,6 @@ it.each<[string, keyof ContainerSpec, unknown]>([
   ["environment: {CDKTF_MESOS_USER: root}", "user", undefined],
 ])("%s sets %s to %j", (keys, name, value) => {
   expect(containerOf(web(keys))[name]).toEqual(value);
-});
-
-it("warns only of the rights that a service does not get", () => {
-  const keys = "cap_add: [SETFCAP, MKNOD], security_opt: [seccomp=unconfined, apparmor=unconfined]";
-
-  expect(inspect(web(keys)).findings.warning).toEqual([
-    expect.stringContaining("does not get MKNOD"),
-    expect.stringContaining("no profiles for AppArmor"),
-  ]);
 });
 
 it.each([

@@ -29,7 +29,7 @@ function table(title: string, column: string, level: Level | undefined): string 
   const rows = [...rowsOf(SERVICE, ""), ...rowsOf(FILE, "/")].filter((row) => row.level === level);
   const lines = [...new Set(rows.map(({ text }) => text))].map((text) => {
     const names = rows.filter((row) => row.text === text).map(({ name }) => `\`${name}\``);
-    return `| ${names.join(", ")} | ${text.replace("has no effect: ", "")} |`;
+    return `| ${names.join(", ")} | ${text.replace("is ignored, so ", "")} |`;
   });
   return `\n## ${title}\n\n| key | ${column} |\n|---|---|\n${lines.join("\n")}\n`;
 }
@@ -38,7 +38,7 @@ it("the manual lists every key and how it is handled", () => {
   const tables = [
     table("Carried out", "becomes", undefined),
     table("No effect", "because", "no effect"),
-    table("No effect, with a warning", "because", "warning"),
+    table("Ignored, with a warning", "so", "warning"),
     table("Refused", "because", "refused"),
   ];
   const text = `${tables.join("")}\n`;

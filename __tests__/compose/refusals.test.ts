@@ -75,7 +75,7 @@ it("keys without an effect are reported, once for all services", () => {
     expect.stringMatching(/^compose.yaml:4: web, db: logging: the output goes/),
   ]);
   expect(warningsOf(declare(file).stack)).toContainEqual(
-    expect.stringMatching(/compose.yaml:5: web: sysctls: has no effect/),
+    expect.stringMatching(/compose.yaml:5: web: sysctls: is ignored, so/),
   );
 });
 

@@ -46,12 +46,12 @@ export function needsOf(services: readonly InspectedService[], hasBackup = false
   const sum = (size: (service: InspectedService) => number): number =>
     services.reduce((total, service) => total + service.replicas * size(service), 0);
   const reserved = (key: keyof MachineSize): number =>
-    sum((service) => service[key]) +
-    Math.max(0, ...services.map((service) => (service.startsFirst ? service[key] : 0))) +
+    sum(({ estimate }) => estimate[key]) +
+    Math.max(0, ...services.map((service) => (service.startsFirst ? service.estimate[key] : 0))) +
     (hasBackup ? BACKUP[key] : 0) +
     EXECUTOR[key];
-  const used = sum(({ isJob, memoryMiB, memoryLimitMiB }) =>
-    isJob ? 0 : Math.min(memoryLimitMiB, Math.max(memoryMiB, USUAL_MIB)),
+  const used = sum(({ isJob, estimate, memoryLimitMiB }) =>
+    isJob ? 0 : Math.min(memoryLimitMiB, Math.max(estimate.memoryMiB, USUAL_MIB)),
   );
   return { cpus: thousandths(reserved("cpus")) / 1000, memoryMiB: Math.max(reserved("memoryMiB"), used) };
 }

@@ -1,9 +1,11 @@
 import { dirname, relative, resolve } from "node:path";
+import { TerraformStack } from "cdktf";
 import type { Construct } from "constructs";
 import { HostCluster } from "../cluster/hosts/host-cluster";
 import { TaskRegistry } from "../deployment/task-registry";
 import { Volumes } from "../task/volumes/volumes";
 import { MesosCluster } from "../cluster/aws/mesos-cluster";
+import { WeaveNetwork } from "../network/weave-network";
 import { originalProject } from "../task/images/image-plan";
 import { otherKeyFiles } from "../ssh/host-logins";
 import { Protection } from "../task/properties/protection-options";
@@ -191,11 +193,18 @@ function fromCluster({
   cluster,
   protection,
   volume,
-}: ComposeApplicationProps): Pick<PlanOptions, "keyFiles" | "isProtected" | "volume"> {
+}: ComposeApplicationProps): Pick<PlanOptions, "keyFiles" | "isProtected" | "taskRange" | "volume"> {
   const [{ ssh }, volumes] = [TaskRegistry.of(cluster), Volumes.of(cluster)];
   return {
     keyFiles: [ssh.privateKeyFile, ...otherKeyFiles(ssh)],
     isProtected: (protection ?? cluster._registry.protection) === Protection.ENFORCE,
+    taskRange: taskRangeOf(cluster),
     volume: volume ?? (volumes === undefined ? "none" : volumes.isImported ? "imported" : "cluster"),
   };
+}
+
+/** A network of the user's own is beside its cluster. An imported cluster has none, and probably the default range. */
+function taskRangeOf(cluster: Construct): string {
+  const near = [cluster, TerraformStack.of(cluster)].flatMap(({ node }) => node.findAll());
+  return near.find((one) => one instanceof WeaveNetwork)?.ipRange ?? "10.32.0.0/12";
 }

@@ -17,7 +17,7 @@ export const DIFFERENCES = {
     instead: "Start as root, and change the user with `gosu` or in `/etc/cron.d`.",
   },
   "no-raw-packets": {
-    here: "Tasks cannot send raw packets or create devices, so the `ping` of BusyBox fails.",
+    here: "Tasks cannot send raw packets or create devices, so the `ping` of many images fails.",
     reason: "They could bypass the rules between tasks, or read the disks.",
     instead: "Test a port with `nc -z` or `wget`.",
   },

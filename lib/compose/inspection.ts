@@ -12,6 +12,7 @@ import { differencesIn, type FoundDifference } from "./difference-signs";
 import { knownMounts } from "./planning/image-volumes";
 import { reportMailServers } from "./planning/local-urls";
 import type { PlannedService } from "./planning/plan";
+import { leastReservations } from "./planning/resources";
 import { warnOfRouter } from "./ports/port-findings";
 import { type PortSummary, portSummary } from "./ports/summary";
 import type { PlannedRoute } from "./proxies/planned-routes";
@@ -51,9 +52,12 @@ export interface InspectedService {
   /** Its name, or the folder from which it is built. */
   readonly image: string;
   readonly replicas: number;
+  /** The CPUs and the memory that a deploy reserves. */
   readonly cpus: number;
   readonly memoryMiB: number;
   readonly memoryLimitMiB: number;
+  /** Its probable use, by which `new` chooses a machine. It is at least the reservation. */
+  readonly estimate: { readonly cpus: number; readonly memoryMiB: number };
   /** Whether the file gives its memory, or the need of its image is known. */
   readonly isMemoryKnown: boolean;
   /** Whether an update may need capacity for one more replica. */
@@ -238,6 +242,7 @@ function inspected(
   const { service, isJob, properties, secrets, argTitles, files, routes } = planned;
   const { name, taskName, keys } = service;
   const { replicas = 1, cpus = 0, memoryMiB = 0, memoryLimitMiB = 0 } = properties;
+  const estimate = { cpus: service.options.cpus ?? cpus, memoryMiB };
   const { limits, reservations } = keys.deploy?.resources ?? {};
   const sizes = [keys.mem_limit, keys.mem_reservation, limits?.memory, reservations?.memory];
   const builder = plan.services.find(
@@ -255,9 +260,10 @@ function inspected(
     taskName,
     isJob,
     replicas,
-    cpus,
-    memoryMiB,
+    ...estimate,
+    ...leastReservations(service),
     memoryLimitMiB,
+    estimate,
     startsFirst: startsFirst(planned, web),
     isMemoryKnown: sizes.some(Boolean) || neededMiB(keys.image ?? "") > 0,
     image: build ? `built from ${pathFrom(plan.folder, build.context)}` : (keys.image ?? ""),

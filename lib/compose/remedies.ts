@@ -1,5 +1,6 @@
 /** Finds the options of a service that would lift a refusal. The commands `compose` and `new` have a flag for each. */
 import type { ApplicationPlan } from "./application-plan";
+import { restoresCapabilities } from "./planning/capabilities";
 import type { ComposeService } from "./planning/service";
 import type { Finding } from "./reading/findings";
 import { find } from "./reading/tree";
@@ -38,7 +39,8 @@ function isProxied({ tree, keys }: ComposeService): boolean {
   return labels !== undefined || Object.keys(keys.environment ?? {}).some((one) => /^VIRTUAL_HOST/.test(one));
 }
 
-function withinService({ path, topic }: Finding, { name: service, keys, tree }: ComposeService): Remedy[] {
+function withinService({ path, topic }: Finding, refused: ComposeService): Remedy[] {
+  const { name: service, keys, tree } = refused;
   const segments = path.slice(2);
   if (topic === "mount" || topic === "upload") {
     const skip: Remedy = { kind: "skipMount", service, part: keys.volumes?.[Number(segments[1])]?.target };
@@ -47,5 +49,6 @@ function withinService({ path, topic }: Finding, { name: service, keys, tree }: 
   if (topic === "routes") return [{ kind: "skipRoutes", service }];
   const [key = ""] = segments.join(".").split(/\.\d+(?:\.|$)/);
   const isPresent = find(tree, ...key.split(".")) !== undefined;
-  return isPresent && !ESSENTIAL.test(key) ? [{ kind: "skipKey", service, part: key }] : [];
+  const isNeeded = ESSENTIAL.test(key) || (key === "cap_add" && restoresCapabilities(refused));
+  return isPresent && !isNeeded ? [{ kind: "skipKey", service, part: key }] : [];
 }

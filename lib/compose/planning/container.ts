@@ -2,21 +2,12 @@
 import { CONTAINER } from "../../task/properties/task-rules";
 import type { Init } from "../../contracts/container-spec";
 import { REPLICAS_PREFIX } from "../../contracts/container-format";
-import { capabilityName, DEFAULT_CAPABILITIES } from "../../task/properties/limit-checks";
 import { MOST_ALIASES } from "../../task/properties/name-checks";
 import type { ReadProject } from "../reading/project";
 import { NAME_VARIABLE } from "../reading/project-name";
+import { capabilitiesOf, reportCapabilities } from "./capabilities";
 import { limitsOf, outputOf } from "./restrictions";
 import { type ComposeService, defined, type Properties } from "./service";
-
-/** Docker's default capabilities that services have beyond those of a task. `NET_RAW` would bypass protection, and `MKNOD` would reach the disks. */
-const ADDED = ["AUDIT_WRITE", "SETFCAP"];
-
-/** Capabilities without which most programs go on. */
-const DISPENSABLE = [
-  ...["NET_RAW", "MKNOD", "IPC_LOCK"],
-  ...["SYS_NICE", "SYS_RESOURCE", "SYS_PTRACE", "DAC_READ_SEARCH"],
-];
 
 const NO_FILTER = /^seccomp[:=]unconfined$/;
 
@@ -44,19 +35,25 @@ export function containerPrefixOf(
  * @param project from `containerPrefixOf`
  */
 export function withContainer(service: ComposeService, project: string, given: Properties): Properties {
-  const { read_only, platform, security_opt = [] } = service.keys;
+  const { read_only, platform, ipc, security_opt = [] } = service.keys;
   reportCapabilities(service);
   reportSecurityOptions(service);
+  if (ipc === "host")
+    service.report(
+      "decided",
+      ["ipc"],
+      "it shares no memory with its agent; without shm_size, only its memory limits /dev/shm",
+    );
+  if (/^(?:service|container):/.test(String(ipc)))
+    service.refuse(
+      ["ipc"],
+      "tasks cannot share memory; run both programs in one service, or remove it if they need none",
+    );
   if (platform && !/^(?:linux\/)?(?:amd64|x86_64)(?:\/v\d)?$|^linux$/.test(platform))
     service.refuse(["platform"], "agents are linux/amd64; remove it");
-  // Under Docker, ports below 1024 need no capability.
-  const retained = DEFAULT_CAPABILITIES.filter(
-    (name) => name === "NET_BIND_SERVICE" || retainsCapability(service, name),
-  );
-  const capabilities = retained.length < DEFAULT_CAPABILITIES.length ? retained : undefined;
+  const { capabilities, added } = capabilitiesOf(service);
   const seccomp = security_opt.some((option) => NO_FILTER.test(option)) ? false : undefined;
   const properties = defined({ ...given, readOnlyRoot: read_only || undefined, capabilities, seccomp });
-  const added = ADDED.filter((name) => retainsCapability(service, name));
   const container = {
     init: initOf(service),
     ...limitsOf(service),
@@ -68,11 +65,6 @@ export function withContainer(service: ComposeService, project: string, given: P
     [CONTAINER]: container,
     aliases: withReplicaNames(service, project, given.aliases),
   };
-}
-
-function retainsCapability({ keys: { cap_add = [], cap_drop = [] } }: ComposeService, name: string): boolean {
-  const dropped = cap_drop.map(capabilityName);
-  return cap_add.map(capabilityName).includes(name) || !(dropped.includes(name) || dropped.includes("ALL"));
 }
 
 function initOf({ keys: { init, healthcheck } }: ComposeService): Init {
@@ -92,16 +84,6 @@ function withReplicaNames(
   return [...aliases, REPLICAS_PREFIX + (isValid && !usual.endsWith(".localhost") ? usual : taskName)];
 }
 
-function reportCapabilities(service: ComposeService): void {
-  service.keys.cap_add?.map(capabilityName).forEach((name, index) => {
-    if (DEFAULT_CAPABILITIES.includes(name) || ADDED.includes(name)) return;
-    const path = ["cap_add", index];
-    if (DISPENSABLE.includes(name))
-      service.warn(path, `a task does not get ${name}; most programs run without it`);
-    else service.refuse(path, `a task cannot get ${name}; remove it, or run this service elsewhere`);
-  });
-}
-
 function reportSecurityOptions(service: ComposeService): void {
   service.keys.security_opt?.forEach((option, index) => {
     const path = ["security_opt", index];
@@ -109,10 +91,17 @@ function reportSecurityOptions(service: ComposeService): void {
     const fix = isSeccomp ? "get the default filter, or write seccomp=unconfined for none" : "run without it";
     if (PROFILE.test(option))
       service.refuse(path, `a profile or label cannot be enforced here; remove it to ${fix}`);
+    else if (/^no-new-privileges[:=]false$/.test(option))
+      service.warn(
+        path,
+        "a task never gains privileges, so sudo fails; start as root, and change the user with gosu",
+      );
+    else if (/^(?:apparmor|label)[:=]/.test(option))
+      service.report("no effect", path, "tasks have no profiles for AppArmor or SELinux");
     else if (!isSeccomp && !/^no-new-privileges(?:[:=]true)?$/.test(option))
       service.warn(
         path,
-        "has no effect: tasks have no profiles for AppArmor or SELinux, and never gain privileges",
+        "is ignored, so a program that needs this right fails; remove it, or run this service elsewhere",
       );
   });
 }

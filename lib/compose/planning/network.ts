@@ -37,7 +37,7 @@ function extraHostsOf(service: ComposeService): Record<string, string> | undefin
     if (address === "host-gateway")
       service.warn(
         ["extra_hosts", index],
-        `${name} is left out: a task has no Docker host; use the name of a service, or an address`,
+        `${name} does not resolve, because a task has no Docker host; use the name of a service, or an address`,
       );
     else service.refuse(["extra_hosts", index], `must give ${name} an IP address`);
     return [];

@@ -12,10 +12,12 @@ import { chosen, reportFates } from "./choice";
 import { composeFilesOf, ServiceImages } from "./images";
 import { containerPrefixOf, withContainer } from "./container";
 import { grantedFiles, type PlannedFile } from "./contents";
+import { reportDockerAddresses } from "./docker-addresses";
 import type { ImageCatalog } from "../../task/images/lookup/image-catalog";
 import { imageUses, type MountedService, type VolumeSource, withImageVolumes } from "./image-volumes";
 import { reportLocalUrls } from "./local-urls";
 import { placementOf } from "./placement";
+import { reportPostgresMount } from "./postgres-mount";
 import { healthOf, loadSecOf, processOf } from "./process";
 import { memoryMountsOf, ServiceMounts } from "./mounts";
 import { listeningPorts, namesOf, reportNetwork, separates } from "./network";
@@ -52,6 +54,8 @@ export interface PlanOptions {
   readonly sources: SecretSources;
   /** Whether connections between its networks are dropped. */
   readonly isProtected: boolean;
+  /** The network of the cluster's tasks and routers. */
+  readonly taskRange: string;
   readonly catalog: ImageCatalog;
   readonly volume: VolumeSource;
 }
@@ -89,6 +93,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
   // Any service may wait for a database, also without saying so.
   const loadSec = Math.max(0, ...services.map((one) => loadSecOf(mounts.of(one))));
   reportLocalUrls(services);
+  reportDockerAddresses(services, project, options.taskRange);
   if (!options.isProtected && separates(services))
     findings.add("warning", (find(tree, "networks") ?? tree).at, ["networks"], NOT_APART);
   const tasks = services.filter((one) => !order.isJob(one));
@@ -116,7 +121,9 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
     const hidden = { secrets: secrets.values, literals: secrets.literals, argTitles: secrets.argTitles };
     return { service, isJob, properties, mounts: mounts.of(service), files, ...hidden, ...routesOf(service) };
   });
-  return withRestrictions(withImageVolumes(planned, uses, options.volume), project, options.isProtected);
+  const mounted = withImageVolumes(planned, uses, options.volume);
+  mounted.forEach(reportPostgresMount);
+  return withRestrictions(mounted, project, options.isProtected);
 }
 
 /** The services that run, and the names of those that the user leaves out, or whose place the routers take. */

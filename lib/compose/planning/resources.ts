@@ -1,6 +1,8 @@
 /** The size of a service, and its replicas. */
+import { UNLIMITED } from "../../contracts/container-spec";
 import { neededMiB } from "../../task/properties/image-memory";
 import { UpdateStrategy } from "../../task/properties/update-strategy";
+import { addsCapability } from "./capabilities";
 import type { ComposeService, Properties } from "./service";
 import { type StatedMemory, statedMemory } from "./stated-memory";
 
@@ -28,15 +30,17 @@ export function resourcesOf(service: ComposeService): Properties {
       [],
       "its heap or cache takes all of its memory limit, so it is killed once that fills; raise the limit",
     );
+  // It allows the same locks as the capability.
+  const locks = addsCapability(service, "IPC_LOCK") ? { memlock: { soft: UNLIMITED } } : undefined;
   return {
     cpus: cpus ? Math.max(cpus, LEAST_CPUS) : RESERVED.cpus,
     ...memory,
-    ulimits: (keys.ulimits ?? options.ulimits) && { ...keys.ulimits, ...options.ulimits },
+    ulimits: (keys.ulimits ?? options.ulimits ?? locks) && { ...locks, ...keys.ulimits, ...options.ulimits },
   };
 }
 
-/** The least reservations in place of those that `sizeOf` has estimated, which could keep another service from starting. */
-export function leastReservations({ keys, options }: ComposeService): Properties {
+/** The least reservations in place of those that `resourcesOf` has estimated, which could keep another service from starting. */
+export function leastReservations({ keys, options }: ComposeService): Pick<Properties, "cpus" | "memoryMiB"> {
   const { cpus, memory } = keys.deploy?.resources?.reservations ?? {};
   const memoryMiB = options.memoryMiB ?? mebibytes(memory ?? keys.mem_reservation);
   return {

@@ -45,7 +45,7 @@ const network = object({
   ),
   ...ignoredWithWarning(
     "external",
-    "a network belongs to one application; reach others with the property links",
+    "its services cannot reach those of other applications; connect them with the property links",
   ),
   internal: supported(flag, "[no connections out of the cluster](compose.md#restrictions)"),
   ...LABELS,

@@ -5,7 +5,15 @@ export interface Project {
   readonly services?: Readonly<Record<string, Service>>;
   readonly volumes?: Readonly<Record<string, NamedVolume>>;
   readonly networks?: Readonly<
-    Record<string, { readonly internal?: boolean; readonly driver_opts?: unknown }>
+    Record<
+      string,
+      {
+        readonly internal?: boolean;
+        readonly driver?: unknown;
+        readonly driver_opts?: unknown;
+        readonly ipam?: unknown;
+      }
+    >
   >;
   readonly secrets?: Readonly<Record<string, Content>>;
   readonly configs?: Readonly<Record<string, Content>>;

@@ -105,7 +105,7 @@ const build = orText(
     ),
     ...ignoredWithWarning(
       "network extra_hosts isolation shm_size ulimits",
-      "the builder runs with its own defaults",
+      "a build that needs it fails; build and push such an image yourself, and name it in image",
     ),
     ...refused(
       "additional_contexts ssh privileged entitlements",
@@ -309,6 +309,8 @@ const envFile = orText(
 /** The reason why settings for the output have no effect. */
 export const STORED_OUTPUT = "the output goes to the agent's journal, and to cdktf-mesos logs";
 
+const CAPABILITIES = "[`capabilities`](containers.md#compose-services)";
+
 const HOST = "a task gets nothing of its agent; remove it, or run this service elsewhere";
 
 /** The shape of a service. */
@@ -358,8 +360,8 @@ export const SERVICE: Shape = object({
   stop_signal: supported(text, "`stopSignal`"),
   stop_grace_period: supported(duration, "`killGraceSec`"),
   ulimits: supported(mappingOf(ulimit), "`ulimits`"),
-  cap_add: supported(texts, "`capabilities`; those that reach the agent are refused"),
-  cap_drop: supported(texts, "`capabilities`; those that reach the agent are refused"),
+  cap_add: supported(texts, CAPABILITIES),
+  cap_drop: supported(texts, CAPABILITIES),
   security_opt: supported(
     texts,
     "`no-new-privileges` always holds; `seccomp=unconfined` turns [the filter](containers.md#system-calls) off; profiles are refused",
@@ -398,12 +400,27 @@ export const SERVICE: Shape = object({
     "mem_swappiness memswap_limit oom_kill_disable oom_score_adj",
     "tasks do not swap, and the agent decides about those that use too much memory",
   ),
-  ...ignored("mac_address domainname isolation", "Mesos sets it"),
-  ...ignoredWithWarning("dns dns_opt dns_search", "tasks ask the cluster's DNS"),
-  ...ignoredWithWarning("sysctls", "a task has the kernel's defaults", labels),
-  ...ignoredWithWarning("group_add", "a task has only the groups of its user; write user: NAME:GROUP"),
-  ...ignoredWithWarning("external_links", "reach another task by its hostName"),
-  ...ignoredWithWarning("ipc userns_mode cgroup uts", "each task has namespaces of its own"),
+  ...ignored("mac_address isolation", "Mesos sets it"),
+  ...ignoredWithWarning("domainname", "the host name lacks this domain; write the whole name in hostname"),
+  ...ignoredWithWarning(
+    "dns dns_opt dns_search",
+    "a name that needs these settings does not resolve; list it in extra_hosts",
+  ),
+  ...ignoredWithWarning(
+    "sysctls",
+    "a program that needs these values fails; every user may already ping, and listen on low ports",
+    labels,
+  ),
+  ...ignoredWithWarning(
+    "group_add",
+    "the service cannot open the files of these groups; write user: NAME:GROUP",
+  ),
+  ...ignoredWithWarning(
+    "external_links",
+    "these names do not resolve; use the hostName of the other task, and the property links",
+  ),
+  ...ignoredWithWarning("userns_mode cgroup uts", "a program that needs a namespace of the host fails"),
+  ipc: supported(anything, "a namespace of its own, also with `host`; that of another service is refused"),
   ...refused(
     "cpuset storage_opt cgroup_parent",
     "such a limit cannot be enforced here; remove it, and use cpus and mem_limit",

@@ -247,7 +247,7 @@ export function ignored(names: string, text: string, shape = anything): Keys {
 
 /** Keys that do nothing here, although a service may need them. */
 export function ignoredWithWarning(names: string, text: string, shape = anything): Keys {
-  return withSameFate(names, { shape, level: "warning", text: `has no effect: ${text}` });
+  return withSameFate(names, { shape, level: "warning", text: `is ignored, so ${text}` });
 }
 
 /** Keys with which a file cannot run: why, and what to write instead. */
