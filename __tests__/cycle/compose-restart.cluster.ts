@@ -9,7 +9,7 @@ import { BOX } from "./containers/tasks";
 
 const PROGRAM = `import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, TerraformStack } from "cdktf";
-import { ComposeApplication, HostCluster, MesosJob, MesosTask } from "cdktf-mesos";
+import { ComposeApplication, HealthCheck, HostCluster, MesosJob, MesosTask } from "cdktf-mesos";
 
 const app = new App();
 const stack = new TerraformStack(app, "my-app");
@@ -20,7 +20,7 @@ const cluster = new HostCluster(stack, "Mesos", {
   ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "me" }, router: { cidrs: ["0.0.0.0/0"] },
 });
 new MesosTask(stack, "Once", { cluster, taskName: "once", image: "${BOX}", args: ["echo", "only once"], ports: [80], mayComplete: true, keepImageVolumes: false });
-new MesosTask(stack, "Notes", { cluster, taskName: "notes", image: "${BOX}", args: ["serve", "first"], tmpfs: [{ path: "/scratch" }] });
+new MesosTask(stack, "Notes", { cluster, taskName: "notes", image: "${BOX}", args: ["serve", "first"], tmpfs: [{ path: "/scratch" }], healthCheck: HealthCheck.fromImage() });
 const rows = cluster.addVolume("rows");
 new MesosTask(stack, "Rows", { cluster, taskName: "rows", image: "${BOX}", args: ["sleep", "100000"], volumes: [{ volume: rows, path: "/shared" }] });
 new MesosJob(stack, "Tally", { cluster, jobName: "tally", image: "${BOX}", args: ["sh", "-c", "echo run >>/shared/runs; echo runs: $(wc -l </shared/runs)"] });
@@ -31,10 +31,12 @@ app.synth();
 `;
 
 const after = (name: string) => `{${name}: {condition: service_started, restart: true}}`;
+/** It needs a secret word and a variable. The file `/shared/check` changes its result. */
+const CHECK = `{timeout: 5s, test: [CMD, sh, -c, 'test "$$0" = "$$TOKEN" && eval "$$(cat /shared/check)"', '\${WORD}']}`;
 const COMPOSE = `services:
   web: {image: "${BOX}", command: httpd -f -p 8080, depends_on: ${after("migrate")}}
   migrate: {image: "${BOX}", command: echo migrated, depends_on: ${after("db")}}
-  db: {image: "${BOX}", command: sleep 100000}
+  db: {image: "${BOX}", command: sleep 100000, environment: [TOKEN=canary], healthcheck: ${CHECK}}
 `;
 
 describeTerraform("a rehearsal of services that complete, follow others, or have a VOLUME", () => {
@@ -44,6 +46,7 @@ describeTerraform("a rehearsal of services that complete, follow others, or have
     writeHostsProject(project.directory);
     writeFileSync(join(project.directory, "main.ts"), PROGRAM);
     writeFileSync(join(project.directory, "compose.yaml"), COMPOSE);
+    writeFileSync(join(project.directory, ".env"), "WORD=canary\n");
     kept = await KeptProject.start(
       "rehearse",
       project.directory,
@@ -83,6 +86,19 @@ describeTerraform("a rehearsal of services that complete, follow others, or have
 
   it("lets a service of a Compose file complete", async () => {
     expect(await command("status")).toMatch(/^app-migrate-1 +completed/m);
+  });
+
+  it("runs the health checks of a Compose service and of an image", async () => {
+    const healthWith = async (check: string, code: number) => {
+      await command(`exec app-db sh -c 'echo "${check}" >/shared/check'`);
+      return (await command("health --timeout 0", code)).replace(/\s+/g, " ");
+    };
+
+    expect(await healthWith("echo no rows; exit 3", 1)).toContain(
+      "app-db unhealthy the check exited with 3: no rows notes healthy",
+    );
+    expect(await healthWith("sleep 1000", 1)).toContain("no result within 5 s");
+    expect(await healthWith("true", 0)).toContain("2 of 2 services are healthy");
   });
 
   it("restarts the followers in order, by the command and in a deploy, and keeps a VOLUME", async () => {

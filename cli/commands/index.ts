@@ -54,7 +54,7 @@ const GROUPS: Readonly<Record<string, readonly [name: string, kind: Kind, summar
   Monitoring: [
     ["events", "cluster", "Print what has started, ended or failed, and why"],
     ["requests", "cluster", "Search or follow the log of web requests"],
-    ["health", "cluster", "Request each health check from inside the cluster"],
+    ["health", "cluster", "Run each health check inside the cluster"],
     ["alerts", "cluster", "List the alerts, or send a test message"],
     ["silence", "cluster", "Mute the messages about alerts"],
     ["console", "cluster", "Open the Mesos web UI"],

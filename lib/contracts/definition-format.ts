@@ -23,6 +23,8 @@ export interface TaskInfo {
   readonly spec?: TaskVersion;
   readonly health_check?: {
     readonly delay_seconds?: number;
+    readonly timeout_seconds?: number;
+    readonly command?: { readonly arguments?: readonly string[] };
     readonly http?: { readonly port: number; readonly path?: string };
   };
   readonly kill_policy?: object;

@@ -61,6 +61,19 @@ it("health-checks has each service with a check over HTTP once, by its name in t
   );
 });
 
+it("health-checks has the commands of checks only on request", async () => {
+  const checkWith = (...words: string[]) => ({
+    health_check: { command: { arguments: ["/checker", ...words] }, timeout_seconds: 7 },
+  });
+  host.install(definitionOf("db-1-20260101000000", {}, checkWith("check-task", "pg_isready", "-q")));
+  host.install(definitionOf(TASK, {}, checkWith("check-port", "80")));
+
+  expect((await host.request("health-checks", {})).result).toEqual([]);
+  expect((await host.request("health-checks", { withCommands: true })).result).toEqual([
+    { service: "db", words: ["pg_isready", "-q"], timeoutSec: 7 },
+  ]);
+});
+
 describe("backup-jobs", () => {
   const commandOf = (folder: string, secret: object) => ({
     arguments: ["/bin/back-up-volume", folder, "volume-db", "nightly"],

@@ -6,18 +6,21 @@ import { isInScope } from "../../../client/cluster/environment-scope";
 import { requestAny } from "../../../client/cluster/launcher";
 import { firstReachable, runScript } from "../../../client/cluster/ssh/run";
 import { numberParser } from "../../command-line/parsers";
-import { printReport } from "../../../client/terminal/print";
-import type { ResultOf } from "../../../machines/protocol/requests";
+import { COMMAND, printReport } from "../../../client/terminal/print";
+import type { HttpCheck } from "../../../machines/protocol/requests/reports";
 import { serviceHost } from "../../../client/cluster/nodes";
 import { plural } from "../../../lib/contracts/plural";
 import { textTable } from "../../../client/terminal/text";
 import { parsed } from "../../../lib/contracts/attempt";
+import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { runCommandChecks } from "./command-checks";
 
 const QUERY_HEALTH = path.join(__dirname, "bin/ask-health");
 
 const HELP = `
-An agent requests the health check of each service by its name in the cluster,
-and repeats this for unhealthy services every 3 seconds.
+An agent requests each HTTP check by the service's name in the cluster. A check
+with a command, such as Compose's healthcheck, runs in each of its containers.
+The checks of unhealthy services are repeated every 3 seconds.
 
 Exit codes:
   0  all services are healthy
@@ -37,20 +40,32 @@ export const command: Command = new Command("health")
 
 async function health({ timeout }: { timeout: number }): Promise<void> {
   const cluster = await chosenCluster();
-  const checks = await requestAny(cluster, "health-checks", {});
-  const addresses = healthAddresses(checks.filter(({ service }) => isInScope(cluster, service)));
-  if (addresses.length === 0) throw new Error("the cluster has no service with an HTTP health check");
-  const agent = firstReachable(cluster, cluster.agents);
+  const all = await requestAny(cluster, "health-checks", { withCommands: true });
+  const checks = all.filter(({ service }) => isInScope(cluster, service));
+  if (checks.length === 0)
+    throw new Error(
+      `no service has an HTTP check or a healthcheck command; to see what runs: npx ${COMMAND} status`,
+    );
   const found = new Map<string, ServiceHealth>();
-  const unhealthy = () => addresses.filter(({ service }) => found.get(service)?.trouble !== "");
+  const unhealthy = () => checks.filter(({ service }) => found.get(service)?.trouble !== "");
   for (const deadline = Date.now() + timeout * 1000; ; await sleep(POLL_MS)) {
-    const queried = unhealthy();
-    const args = queried.map(({ url }) => url);
-    const responses = runScript(cluster, agent, { file: QUERY_HEALTH, args });
-    for (const one of healthOf(queried, responses)) found.set(one.service, one);
+    const [requests, commands] = [
+      unhealthy().filter((one) => "port" in one),
+      unhealthy().filter((one) => "words" in one),
+    ];
+    for (const one of [...requestChecks(cluster, requests), ...(await runCommandChecks(cluster, commands))])
+      found.set(one.service, one);
     if (unhealthy().length === 0 || Date.now() + POLL_MS > deadline) break;
   }
-  printReport({ lines: healthLines([...found.values()]), ok: unhealthy().length === 0 });
+  const services = [...found.values()].sort((one, other) => one.service.localeCompare(other.service));
+  printReport({ lines: healthLines(services), ok: unhealthy().length === 0 });
+}
+
+function requestChecks(cluster: DeployedCluster, checks: readonly HttpCheck[]): ServiceHealth[] {
+  if (checks.length === 0) return [];
+  const addresses = healthAddresses(checks);
+  const script = { file: QUERY_HEALTH, args: addresses.map(({ url }) => url) };
+  return healthOf(addresses, runScript(cluster, firstReachable(cluster, cluster.agents), script));
 }
 
 /** A service with a health check over HTTP, and the URL of that check. */
@@ -66,7 +81,7 @@ interface ServiceHealth {
 }
 
 /** The URLs of health checks, by the names of their services inside the cluster. */
-export function healthAddresses(checks: ResultOf<"health-checks">): HealthAddress[] {
+export function healthAddresses(checks: readonly HttpCheck[]): HealthAddress[] {
   return checks
     .map(({ service, port, path = "/" }) => ({
       service,

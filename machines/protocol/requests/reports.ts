@@ -28,12 +28,27 @@ export interface ReportRequests {
   "backup-jobs": { params: { folder: string }; result: BackupCommand[] };
   /** The paths on agents that the services and jobs of all stacks need. `damaged` names those whose paths are not known. */
   "volume-uses": { params: None; result: { uses: VolumeUse[]; damaged: string[] } };
-  /** The HTTP health check of each service that has one and has not completed, by its name in the cluster. */
-  "health-checks": { params: None; result: { service: string; port: number; path?: string }[] };
+  /** The health check of each service that has not completed: those over HTTP, and with `withCommands` those that run a command. */
+  "health-checks": { params: { withCommands?: boolean }; result: (HttpCheck | CommandCheck)[] };
   /** Measures the tasks on all agents for two seconds. `silent` has the addresses of those that do not answer. */
   usage: { params: None; result: { tasks: TaskUsage[]; silent: string[] } };
   images: { params: None; result: KnownImages };
   faults: { params: None; result: MasterFaults };
+}
+
+/** A health check over HTTP. Its service has its name in the cluster. */
+export interface HttpCheck {
+  readonly service: string;
+  readonly port: number;
+  readonly path?: string;
+}
+
+/** A health check that runs a command in the container. */
+export interface CommandCheck {
+  readonly service: string;
+  /** Secret ones are references, which the agent resolves. Without any, the image's `HEALTHCHECK` runs. */
+  readonly words: readonly string[];
+  readonly timeoutSec: number;
 }
 
 /** A master's records of images from folders. Generations are times in UTC, like `20261226120000`. */

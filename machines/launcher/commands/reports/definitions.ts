@@ -1,5 +1,5 @@
 /** The parts of installed definitions that commands need. */
-import type { BackupCommand } from "../../../protocol/requests/reports";
+import type { BackupCommand, CommandCheck, HttpCheck } from "../../../protocol/requests/reports";
 import { parseJson, type TaskInfo } from "../../../runtime/model/definition";
 import type { Handler } from "../../api/handler";
 import { jobFile, jobNames } from "../../jobs/job-files";
@@ -29,13 +29,15 @@ export const describeTask: Handler<"describe-task"> = {
 };
 
 export const healthChecks: Handler<"health-checks"> = {
-  async run(context) {
+  async run(context, { withCommands }) {
     const services = [...readServices(context).values()].map(inUse);
     const running = services.filter(({ installed }) => !installed.every(hasCompleted));
-    return running.flatMap(({ name, wanted, installed }) => {
+    return running.flatMap(({ name, wanted, installed }): (HttpCheck | CommandCheck)[] => {
       const definition = readDefinition(context, (wanted[0] ?? installed[0])?.id ?? "");
-      const http = definition?.health_check?.http;
-      return http ? { service: definition.discovery?.name ?? name, port: http.port, path: http.path } : [];
+      const { http, command, timeout_seconds: timeoutSec = 20 } = definition?.health_check ?? {};
+      if (http) return [{ service: definition?.discovery?.name ?? name, port: http.port, path: http.path }];
+      const [, program, ...words] = command?.arguments ?? [];
+      return withCommands && program === "check-task" ? [{ service: name, words, timeoutSec }] : [];
     });
   },
 };
