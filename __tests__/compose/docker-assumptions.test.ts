@@ -161,6 +161,13 @@ describe("an address of Docker's", () => {
     expect(problems(web(`environment: ["${variable}"]`))).toMatch(text);
   });
 
+  it.each(["environment: [DB_HOST=10.5.0.42]", "extra_hosts: [db=10.5.0.42]"])(
+    "of a container is found in %s",
+    (keys) => {
+      expect(problems(web(keys, subnet()))).toMatch(/^WARNING .*which no task gets/);
+    },
+  );
+
   it.each<[string, Files?]>([
     [web("environment: ['TRUSTED_PROXIES=10.0.0.0/8,172.16.0.0/12', A=0.0.0.0/0 172.18.0.0/16]")],
     [
@@ -175,6 +182,15 @@ describe("an address of Docker's", () => {
     expect(problems(yaml, files)).toBe("");
   });
 });
+
+it.each(["graylog/graylog-datanode:7", "example.com/immich-machine-learning:2"])(
+  "%s may outgrow the usual limit",
+  (image) => {
+    expect(inspect(`services: { web: { image: "${image}" } }`).services).toMatchObject([
+      { memoryLimitMiB: 8192 },
+    ]);
+  },
+);
 
 it.each<[string, object]>([
   ["image: app", {}],

@@ -23,6 +23,12 @@ it.each([
   expect(refused(web(keys), names.replace(/(\w+),? ?/g, "$1=\n"))).toBeUndefined();
 });
 
+it("a deploy says how to leave a variable unset, which differs from an empty one", () => {
+  expect(Testing.synth(declare(web("environment: [VAULT_KEY]")).stack)).toContain(
+    "To leave one unset, remove it",
+  );
+});
+
 it("a deploy refuses one in a config that a service gets", () => {
   const configs = "configs: { one: { content: 'auth $TOKEN' }, other: { content: $UNUSED_TOKEN } }";
 

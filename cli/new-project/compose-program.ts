@@ -38,6 +38,7 @@ export function unsetSecretLines({ unsetSecrets }: Inspection): string[] {
     "A deploy or a rehearsal stops until you set these variables, which look like secrets:",
     `  ${printable(unsetSecrets.join(", "))}`,
     "Set them in .env beside the Compose file. If one is meant to be empty, write NAME= there.",
+    "Some programs refuse an empty value. To leave one unset, remove it from the Compose file.",
   ];
 }
 

@@ -57,6 +57,7 @@ const THOROUGH = [
   "client/cluster/provisioners/check-private-key.program.ts",
   "compose/database-versions.program.ts",
   "environments/recipes.program.ts",
+  "docs/upgrade-postgis.program.ts",
   "exposure/real-router.program.ts",
   "launcher/install/old-checkout.program.ts",
   "rootfs/check-firewall.program.ts",

@@ -50,7 +50,8 @@ export function preserveVariables(
 function unsetSecretsText(subject: string, names: readonly string[], file: string): string {
   return (
     `${subject}: these variables look like secrets, and are not set:\n  ${names.join(", ")}\n` +
-    `Set them in ${file} or in your shell. If one is meant to be empty, write NAME= in ${file}.`
+    `Set them in ${file} or in your shell. If one is meant to be empty, write NAME= in ${file}. ` +
+    "Some programs refuse an empty value. To leave one unset, remove it from the Compose file."
   );
 }
 

@@ -42,37 +42,50 @@ export function reportDockerAddresses(
   project: Project,
   taskRange: string,
 ): void {
-  const isDockers = within(networksIn(`${DOCKER_POOL} ${subnetsOf(project)}`));
-  const isPrivate = within(networksIn(PRIVATE));
-  const [tasks] = networksIn(taskRange) as [Network];
-  // After "like", no value of .env is taken for a part of the range.
-  const fix = `the router and the tasks have addresses like "${taskRange}", the cluster's weave.ipRange; add that network`;
-  for (const service of services)
-    for (const { path, text, isTrust } of [...variablesAndWords(service), ...filesOf(service, project)]) {
-      const listed = networksIn(text).filter(({ prefix }) => isTrust || prefix !== undefined);
-      if (within(listed.filter(({ prefix = 32 }) => prefix <= (tasks.prefix ?? 0)))(tasks)) continue;
-      if (listed.some(isDockers)) service.warn(path, `names Docker's networks, but ${fix}`);
-      else if (isTrust && listed.some(isPrivate)) service.warn(path, `trusts other proxies, but ${fix}`);
+  const subnets = subnetsOf(project);
+  for (const service of services) {
+    for (const setting of [...settingsOf(service), ...filesOf(service, project)]) {
+      const problem =
+        networkProblem(setting, subnets, taskRange) ?? addressProblem(setting, subnets, service);
+      if (problem !== undefined) service.warn(setting.path, problem);
     }
-  for (const service of services) reportDockerHost(service);
-}
-
-function reportDockerHost(service: ComposeService): void {
-  const isListed = (host: string) => service.keys.extra_hosts?.some((line) => line.startsWith(`${host}=`));
-  for (const { path, text, isTrust } of variablesAndWords(service)) {
-    const isList = isTrust || /allowed|no_proxy/i.test(String(path[1]));
-    if (!isList && text.match(DOCKER_HOST)?.some((host) => !isListed(host)))
-      service.warn(
-        path,
-        "names Docker's host, which a task does not have, so connections to it fail; use the name of a service, or the address of that computer",
-      );
   }
 }
 
-function variablesAndWords({ variables, words, keys }: ComposeService): Setting[] {
+/** A list of networks that lacks the cluster's. */
+function networkProblem({ text, isTrust }: Setting, subnets: string, taskRange: string): string | undefined {
+  const [tasks] = networksIn(taskRange) as [Required<Network>];
+  const listed = networksIn(text).filter(({ prefix }) => isTrust || prefix !== undefined);
+  if (listed.length === 0 || within(listed.filter(({ prefix = 32 }) => prefix <= tasks.prefix))(tasks))
+    return undefined;
+  // After "like", no value of .env is taken for a part of the range.
+  const fix = `the router and the tasks have addresses like "${taskRange}", the cluster's weave.ipRange; add that network`;
+  if (listed.some(within(networksIn(`${DOCKER_POOL} ${subnets}`))))
+    return `names Docker's networks, but ${fix}`;
+  return isTrust && listed.some(within(networksIn(PRIVATE))) ? `trusts other proxies, but ${fix}` : undefined;
+}
+
+/** An address of Docker's host, or one that the file has given to a container. */
+function addressProblem(
+  { path, text, isTrust }: Setting,
+  subnets: string,
+  { keys }: ComposeService,
+): string | undefined {
+  if (isTrust || /allowed|no_proxy/i.test(String(path[1]))) return undefined;
+  const isListed = (host: string) => keys.extra_hosts?.some((line) => line.startsWith(`${host}=`));
+  if (text.match(DOCKER_HOST)?.some((host) => !isListed(host)))
+    return "names Docker's host, which a task does not have, so connections to it fail; use the name of a service, or the address of that computer";
+  const addresses = networksIn(text).filter(({ prefix }) => prefix === undefined);
+  return addresses.some(within(networksIn(subnets)))
+    ? "names an address in a subnet of the file, which no task gets, so connections to it fail; use the name of the service"
+    : undefined;
+}
+
+function settingsOf({ variables, words, keys }: ComposeService): Setting[] {
   return [
     ...variables.map(([name, text]) => ({ path: ["environment", name], text, isTrust: TRUST.test(name) })),
     { path: [keys.command ? "command" : "entrypoint"], text: words.join(" ") },
+    { path: ["extra_hosts"], text: (keys.extra_hosts ?? []).map((line) => line.split("=")[1]).join(" ") },
   ];
 }
 
