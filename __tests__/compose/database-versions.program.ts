@@ -90,7 +90,7 @@ describe("another major version of PostgreSQL", () => {
     ["an earlier one", db("postgres:17"), db("postgres:15")],
     ["before 10", db("postgres:9.5"), db("postgres:9.6")],
     ["with an extension", db("postgres:15"), db("pgvector/pgvector:pg17")],
-    ["latest", db("postgres:15"), db("postgres:latest")],
+    ["latest", db("postgres:15"), db("postgres:latest", [`old:${HOME}`])],
     ["an image of any name", db("from-postgres:1"), db("from-postgres:2")],
     ["18 beside the old mount", db("unreadable/postgres:17"), db("unreadable/postgres:18")],
     ["18 with the moved mount", db("postgres:17"), db("postgres:18", [`old:${HOME}`])],

@@ -184,10 +184,10 @@ describe("an address of Docker's", () => {
 });
 
 it.each(["graylog/graylog-datanode:7", "example.com/immich-machine-learning:2"])(
-  "%s may outgrow the usual limit",
+  "%s gets a larger machine and limit",
   (image) => {
     expect(inspect(`services: { web: { image: "${image}" } }`).services).toMatchObject([
-      { memoryLimitMiB: 8192 },
+      { memoryLimitMiB: 4096, estimate: { memoryMiB: 2048 } },
     ]);
   },
 );

@@ -11,6 +11,7 @@ const IMAGES = new Map<string, ImageConfiguration>([
   ["postgres:latest", { ...configurationOf(["/var/lib/postgresql"], [5432]), postgresMajor: "18" }],
   ["from-postgres:1", { ...configurationOf(["/var/lib/postgresql/data"], [5432]), postgresMajor: "15" }],
   ["from-postgres:2", { ...configurationOf(["/var/lib/postgresql/data"], [5432]), postgresMajor: "17" }],
+  ["from-postgres:3", { ...configurationOf(["/var/lib/postgresql"], [5432]), postgresMajor: "18" }],
   ["rabbitmq:4", configurationOf(["/var/lib/rabbitmq"], [4369, 5672])],
   ["ghost:5", configurationOf(["/var/lib/ghost/content"], [2368])],
   ["with-volume:1", configurationOf(["/srv/data", "/sys/fs/cgroup"], [8080])],

@@ -119,7 +119,7 @@ describe("a volume at another path", () => {
     recorded({ db: { image, volumes: [`rows:${path}`], environment } }, { rows: {} });
 
   it.each([
-    ["postgres:latest", `${HOME}/data`, HOME],
+    ["from-postgres:3", `${HOME}/data`, HOME],
     ["unreadable/postgres:18", `${HOME}/data`, HOME],
     ["app:1", "/a", "/b"],
     ["app:1", "/a/b", "/a"],
@@ -135,7 +135,7 @@ describe("a volume at another path", () => {
   });
 
   it("names the folder of the VOLUME that it hides", () => {
-    const [move] = mountMoves(at("postgres:latest", `${HOME}/data`), at("postgres:latest", HOME)).map(
+    const [move] = mountMoves(at("from-postgres:3", `${HOME}/data`), at("from-postgres:3", HOME)).map(
       moveText,
     );
 
@@ -146,7 +146,7 @@ describe("a volume at another path", () => {
     ["from-postgres:2", `${HOME}/data`, HOME, {}],
     ["unreadable/postgres:17", `${HOME}/data`, HOME, {}],
     ["postgres:latest", `${HOME}/data`, HOME, { PGDATA: `${HOME}/data` }],
-    ["postgres:latest", HOME, `${HOME}/data`, {}],
+    ["from-postgres:3", HOME, `${HOME}/data`, {}],
     ["mysql:8", "/var/lib/mysql", "/var/lib", {}],
     ["with-volume:1", "/wrong", "/srv/data", {}],
   ])("stops the plan if %s would start empty: from %s to %s with %j", (image, from, to, environment) => {

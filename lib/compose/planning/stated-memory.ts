@@ -39,8 +39,7 @@ const SETTINGS: readonly Setting[] = [
 ];
 
 /** Images that state no size, but may outgrow the usual limit. Their bound is an estimate, and reserves nothing. */
-const LARGE_IMAGE =
-  /(?:^|\/)(?:gitlab|clickhouse(?:-server)?|azure-sql-edge|sonarqube|ollama|graylog-datanode|immich-(?:server|machine-learning))(?:[:@]|$)/;
+const LARGE_IMAGE = /(?:^|\/)(?:gitlab|clickhouse(?:-server)?|azure-sql-edge|sonarqube|ollama)(?:[:@]|$)/;
 const LARGE_IMAGE_MIB = 4096;
 
 const SIZE = /[\s"']{0,3}(\d{1,13}(?:\.\d{1,4})?)(?:([kmgt])i?)?b?(?![\w.%])/;

@@ -15,6 +15,11 @@ const NEEDED_MIB: Readonly<Record<string, number>> = {
   // https://github.com/gitlabhq/gitlabhq/blob/master/doc/install/requirements.md
   "gitlab-ce": 4096,
   "gitlab-ee": 4096,
+  // It runs OpenSearch, with the same default heap.
+  "graylog-datanode": 2048,
+  // 4 GB with its database, and 6 with machine learning: https://github.com/immich-app/immich/blob/main/docs/docs/install/requirements.md
+  "immich-server": 2048,
+  "immich-machine-learning": 2048,
   // heap: https://github.com/apache/kafka/blob/trunk/bin/kafka-server-start.sh
   kafka: 1536,
   "cp-kafka": 1536,
