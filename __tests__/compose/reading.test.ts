@@ -159,7 +159,7 @@ describe("a heap or cache", () => {
     ["environment: [NODE_OPTIONS=--max-old-space-size=3072]", 128, 6144],
     ["command: curl -m 3072\nenvironment: [CHEAP=9g, MEMORY=9g]", 128, 2048],
   ])("fits with %j", (keys, memoryMiB, memoryLimitMiB) => {
-    expect(inspect(web(keys)).services).toMatchObject([{ memoryMiB, memoryLimitMiB }]);
+    expect(inspect(web(keys)).services).toMatchObject([{ estimate: { memoryMiB }, memoryLimitMiB }]);
   });
 
   it("gets a warning if the file's limit is too small for it", () => {

@@ -74,7 +74,7 @@ deploy:
     ["elasticsearch:8.1.0", 2048, 4096],
   ])("that reserves little for %s, and may grow", (image, memoryMiB, memoryLimitMiB) => {
     expect(inspect(`services: { web: { image: "${image}" } }`).services).toMatchObject([
-      { memoryMiB, memoryLimitMiB },
+      { memoryMiB: 32, memoryLimitMiB, estimate: { memoryMiB } },
     ]);
   });
 

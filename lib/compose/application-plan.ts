@@ -22,6 +22,7 @@ import { withSharedBuilds } from "./planning/shared-builds";
 import { reportMailServers } from "./planning/local-urls";
 import { requireRoles } from "./planning/placement";
 import { type PlannedService, type PlanOptions, planServices } from "./planning/plan";
+import { reportPostgresMount } from "./planning/postgres-mount";
 import { reportMissingAddress } from "./planning/resources";
 import { unsetSecrets } from "./planning/unset-secrets";
 import { refuseHostNetwork, reportPorts } from "./ports/port-findings";
@@ -186,6 +187,7 @@ function planWithPorts(
     read.tree,
   );
   reportPorts(services, context);
+  services.forEach(reportPostgresMount);
   return services;
 }
 

@@ -234,6 +234,16 @@ function withoutValues(service: InspectedService, plan: ApplicationPlan): Inspec
   };
 }
 
+function sizesOf({ service, properties }: PlannedService) {
+  const { keys, options } = service;
+  const { replicas = 1, cpus = 0, memoryMiB = 0, memoryLimitMiB = 0 } = properties;
+  const estimate = { cpus: options.cpus ?? cpus, memoryMiB };
+  const { limits, reservations } = keys.deploy?.resources ?? {};
+  const stated = [keys.mem_limit, keys.mem_reservation, limits?.memory, reservations?.memory];
+  const isMemoryKnown = stated.some(Boolean) || neededMiB(keys.image ?? "") > 0;
+  return { replicas, ...estimate, ...leastReservations(service), memoryLimitMiB, estimate, isMemoryKnown };
+}
+
 function inspected(
   planned: PlannedService,
   plan: ApplicationPlan,
@@ -241,10 +251,6 @@ function inspected(
 ): InspectedService {
   const { service, isJob, properties, secrets, argTitles, files, routes } = planned;
   const { name, taskName, keys } = service;
-  const { replicas = 1, cpus = 0, memoryMiB = 0, memoryLimitMiB = 0 } = properties;
-  const estimate = { cpus: service.options.cpus ?? cpus, memoryMiB };
-  const { limits, reservations } = keys.deploy?.resources ?? {};
-  const sizes = [keys.mem_limit, keys.mem_reservation, limits?.memory, reservations?.memory];
   const builder = plan.services.find(
     (one) => one.service.keys.build && one.properties.image === properties.image,
   );
@@ -259,13 +265,8 @@ function inspected(
     name,
     taskName,
     isJob,
-    replicas,
-    ...estimate,
-    ...leastReservations(service),
-    memoryLimitMiB,
-    estimate,
+    ...sizesOf(planned),
     startsFirst: startsFirst(planned, web),
-    isMemoryKnown: sizes.some(Boolean) || neededMiB(keys.image ?? "") > 0,
     image: build ? `built from ${pathFrom(plan.folder, build.context)}` : (keys.image ?? ""),
     ports: [...ports.values()],
     routes: routes.map(({ url, effect, needsCertificate }) => ({ url, effect, needsCertificate })),

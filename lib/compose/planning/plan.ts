@@ -17,7 +17,6 @@ import type { ImageCatalog } from "../../task/images/lookup/image-catalog";
 import { imageUses, type MountedService, type VolumeSource, withImageVolumes } from "./image-volumes";
 import { reportLocalUrls } from "./local-urls";
 import { placementOf } from "./placement";
-import { reportPostgresMount } from "./postgres-mount";
 import { healthOf, loadSecOf, processOf } from "./process";
 import { memoryMountsOf, ServiceMounts } from "./mounts";
 import { listeningPorts, namesOf, reportNetwork, separates } from "./network";
@@ -121,9 +120,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
     const hidden = { secrets: secrets.values, literals: secrets.literals, argTitles: secrets.argTitles };
     return { service, isJob, properties, mounts: mounts.of(service), files, ...hidden, ...routesOf(service) };
   });
-  const mounted = withImageVolumes(planned, uses, options.volume);
-  mounted.forEach(reportPostgresMount);
-  return withRestrictions(mounted, project, options.isProtected);
+  return withRestrictions(withImageVolumes(planned, uses, options.volume), project, options.isProtected);
 }
 
 /** The services that run, and the names of those that the user leaves out, or whose place the routers take. */
