@@ -1,7 +1,7 @@
 /** Settings that work under Docker only. Each works here, is refused with a fix that works, or gets a warning with its effect. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ComposeApplication, ComposeMount, WeaveNetwork } from "../../lib";
+import { ComposeApplication, ComposeMount, MesosTask, WeaveNetwork } from "../../lib";
 import { containerSpec } from "../../lib/task/properties/container-spec";
 import { testCluster, testStack, warningsOf } from "../support/stacks";
 import { declare, inspect, web } from "./application";
@@ -204,3 +204,23 @@ it.each<[string, object]>([
 
   expect(inspect(yaml, {}, props).services).toMatchObject([{ cpus, memoryMiB, memoryLimitMiB }]);
 });
+
+it.each([
+  ["postgres:18", {}, true],
+  ["postgres:18", { PGDATA: "/var/lib/postgresql/data/18" }, false],
+  ["postgres:17", {}, false],
+])(
+  "a MesosTask with %s and %j at PostgreSQL's old path gets the warning: %s",
+  (image, environment, warns) => {
+    const stack = testStack();
+    const cluster = testCluster(stack);
+    const volumes = [
+      { volume: cluster.addVolume("rows", { sizeGiB: 10 }), path: "/var/lib/postgresql/data" },
+    ];
+    withKnownImages(
+      () => new MesosTask(stack, "Db", { cluster, taskName: "db", image, environment, volumes }),
+    );
+
+    expect(warningsOf(stack).join().includes("mount it at /var/lib/postgresql,")).toBe(warns);
+  },
+);

@@ -57,6 +57,34 @@ export function databaseOf(image: DatabaseImage, service: ServiceData): Database
   };
 }
 
+/** The path that PostgreSQL's image has left with version 18: https://github.com/docker-library/postgres/pull/1259 */
+export const OLD_POSTGRES_PATH = `${HOME}/data`;
+
+/** The official image, and those that start from it and preserve its `PGDATA`. Any other may set its own. */
+const OFFICIAL =
+  /(?:^|^docker\.io\/|\/library\/|^library\/)postgres(?:[:@]|$)|(?:^|\/)(?:postgis\/postgis|pgvector\/pgvector|timescale\/timescaledb|pgautoupgrade\/pgautoupgrade)(?:[:@]|$)/;
+
+/** The problem of a service with a mount at `OLD_POSTGRES_PATH`, and its fix. It is not certain if the version or `PGDATA` is unknown. */
+export function oldMountProblem(image: DatabaseImage): { text: string; isCertain: boolean } | undefined {
+  const { name, postgresMajor: version = postgresVersionIn(name), postgresPath, words = [] } = image;
+  const hasOwnPath = postgresPath && !/^\/var\/lib\/postgresql\/\d+\/docker$/.test(postgresPath);
+  const isOfficial = OFFICIAL.test(name);
+  if (
+    hasOwnPath ||
+    !SERVER.test(words[0] ?? "-") ||
+    (version === undefined ? !isOfficial : Number(version) < 18)
+  )
+    return undefined;
+  const problem =
+    `does not store its data in a mount at ${OLD_POSTGRES_PATH}, and its image refuses to start with one; ` +
+    `mount it at ${HOME}, or name the version of your data in the image's tag`;
+  const subject =
+    version === undefined
+      ? "from version 18 on, which includes latest, PostgreSQL"
+      : `${isOfficial ? "" : "unless the image sets PGDATA, "}PostgreSQL ${version}`;
+  return { text: `${subject} ${problem}`, isCertain: isOfficial && version !== undefined };
+}
+
 /** The major version of PostgreSQL that the tag of an image names. */
 export function postgresVersionIn(name: string): string | undefined {
   const { repository, tag } = partsOf(name);

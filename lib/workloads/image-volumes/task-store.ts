@@ -2,7 +2,12 @@
 import { Annotations } from "cdktf";
 import type { Construct } from "constructs";
 import type { ServiceData } from "../../contracts/data-losses";
-import { type DatabaseImage, databaseOf } from "../../contracts/database-images";
+import {
+  type DatabaseImage,
+  databaseOf,
+  OLD_POSTGRES_PATH,
+  oldMountProblem,
+} from "../../contracts/database-images";
 import { PropertyError, ValidationError } from "../../errors";
 import { isUnitTest } from "../../private/unit-test";
 import { TaskRegistry } from "../../deployment/task-registry";
@@ -227,6 +232,8 @@ function record(
     otherPaths: otherPathsOf(task),
     abandoned: task.abandonedData,
   };
-  const database = databaseOf({ ...program, postgresPath: task.environment?.PGDATA }, data);
-  services.set(task.taskName, { ...data, database });
+  const server = { ...program, postgresPath: task.environment?.PGDATA };
+  services.set(task.taskName, { ...data, database: databaseOf(server, data) });
+  const problem = !image.isJob && mountedPaths(task).includes(OLD_POSTGRES_PATH) && oldMountProblem(server);
+  if (problem) Annotations.of(scope).addWarning(problem.text);
 }
