@@ -141,14 +141,14 @@ describe("an upload", () => {
   });
 
   it("gives tracked files the modes of other clones, if a umask has closed the whole clone", () => {
-    commitFiles(at("app"), { "conf/page": "1" });
+    commitFiles(at("app"), { "conf/page": "1", key: "PRIVATE KEY-----" });
     write("app", { own: "1" });
     execFileSync("chmod", ["-R", "go=", at("app")]);
     upload({});
 
-    expect(["conf", "conf/page", "own"].map((name) => fs.statSync(at(DATA, name)).mode & 0o4)).toEqual([
-      4, 4, 0,
-    ]);
+    expect(["conf", "conf/page", "own", "key"].map((name) => fs.statSync(at(DATA, name)).mode & 0o4)).toEqual(
+      [4, 4, 0, 0],
+    );
   });
 
   it("stops if git cannot say which files another clone would have", () => {

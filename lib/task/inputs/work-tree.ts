@@ -24,6 +24,9 @@ const FILTERS = [
   { name: /^git-crypt/, start: "\0GITCRYPT\0", problem: "is still encrypted", fix: "git-crypt unlock" },
 ];
 
+/** File managers leave these in any folder, and no task misses them. */
+const LITTER = /(?:^|\/)(?:\.DS_Store|Thumbs\.db|desktop\.ini)$/;
+
 const UPDATE = "git submodule update --init --recursive";
 
 /** Compares a work tree with its index. Paths are relative to its top. All members throw if git cannot read the repository. */
@@ -91,6 +94,7 @@ export class WorkTree {
       lineage(file).filter((path) => path.length >= within.length && !this.tracked.has(path));
     const ignored = new Set(ignoredAmong(this.top, [...new Set(files.flatMap(untracked))]));
     return files.flatMap((file) => {
+      if (LITTER.test(file)) return [];
       const outermost = untracked(file)
         .filter((path) => ignored.has(path))
         .at(-1);

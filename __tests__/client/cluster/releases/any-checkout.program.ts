@@ -199,10 +199,15 @@ it("a synth goes on in a repository that git cannot read, and says that a deploy
 
 describe("a git-ignored file that was deployed", () => {
   const MOUNTS = mounting("./conf:/conf:ro", "./settings.ini:/settings.ini:ro");
-  const IGNORED = { "conf/auth.conf": "1", "settings.ini": "1", "dist/app.1a2b.js": "1" };
+  const IGNORED = {
+    "conf/auth.conf": "1",
+    "conf/.DS_Store": "",
+    "settings.ini": "1",
+    "dist/app.1a2b.js": "1",
+  };
   const commit = (files: object) =>
     commitFiles(main, {
-      ".gitignore": "auth.conf\n/settings.ini\ndist\n*.override.yaml\ndeploy",
+      ".gitignore": ".DS_Store\nauth.conf\n/settings.ini\ndist\n*.override.yaml\ndeploy",
       "conf/site.conf": "1",
       ...IGNORED,
       ...files,

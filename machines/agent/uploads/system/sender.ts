@@ -91,6 +91,12 @@ function withOrigins(
   const isMasked = (fs.statSync(join(top, ".git")).mode & 0o004) === 0;
   return entries.map((entry) => {
     if (!tracked.has(entry.path)) return { ...entry, origin };
-    return isMasked ? { ...entry, isPrivate: undefined, isGroupOnly: undefined } : entry;
+    if (!isMasked || isPrivateKey(source + entry.path.slice(root.length), entry)) return entry;
+    return { ...entry, isPrivate: undefined, isGroupOnly: undefined };
   });
+}
+
+/** Programs refuse a key that others can read. */
+function isPrivateKey(file: string, { content }: UploadEntry): boolean {
+  return (sizeOf(content) ?? Infinity) <= CHUNK && fs.readFileSync(file).includes("PRIVATE KEY-----");
 }
