@@ -83,7 +83,7 @@ function prepare(
 function hostHasFiles(path: string): boolean {
   const homes = () => [
     "/root",
-    ...(attempt(() => fs.readdirSync("/home")) ?? []).map((name) => `/home/${name}`),
+    ...(ifPresent(() => fs.readdirSync("/home")) ?? []).map((name) => `/home/${name}`),
   ];
   const paths = /^~(?:\/|$)/.test(path) ? homes().map((home) => home + path.slice(1)) : [path];
   return paths.some((one) => fs.existsSync(one) && hasFiles(fs.realpathSync(one, "buffer")));
