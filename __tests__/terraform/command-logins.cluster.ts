@@ -65,6 +65,7 @@ describe("the logins of a command, with a real sshd", () => {
       sshPort: port(),
       privateKeyFile: join(home, "key"),
       masters: ["a"],
+      agents: [],
       ...more,
     };
     const program = `

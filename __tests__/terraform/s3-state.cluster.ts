@@ -177,9 +177,10 @@ describeTerraform("a state in S3", () => {
       output: expect.stringContaining("Error acquiring the state lock"),
     });
     const id = / ID: +([\w-]{36})/.exec(refused.output)?.[1] ?? "none";
-    await run(unlock.replace("ID", `-force ${id}`), mesos.env);
+    const unlocked = await run(unlock.replace("ID", `-force ${id}`), mesos.env);
+    const pushed = await run(push, mesos.env);
 
-    expect(await run(push, mesos.env)).toMatchObject({ code: 0 });
+    expect([unlocked, pushed].filter(({ code }) => code !== 0)).toEqual([]);
     expect(s3.objects.get("/states/demo/mesos.tfstate")).toContain('"name": "Settings"');
     synth({});
   });
