@@ -4,6 +4,7 @@ import type { CloudHooks, CloudObject } from "../aws/provider";
 import { type Access, Iam, REGION } from "./iam";
 import { LogGroups } from "./log-groups";
 import type { InstanceMetadata } from "./metadata-service";
+import { secretArn, SecretValues } from "./secret-values";
 import { serveSts } from "./sts";
 
 const DOMAIN = "amazonaws.com";
@@ -27,8 +28,8 @@ export class AwsServices {
   /** Log groups, with the lines that machines have sent. */
   public readonly logs = new LogGroups();
   public readonly iam = new Iam((type) => this.all(type));
+  public readonly secrets = new SecretValues();
   private readonly objects = new Map<string, CloudObject[]>();
-  private readonly values = new Map<string, string>();
   /** Machines that have to leave, by their ids; called once they have left. */
   private readonly leaving = new Map<string, () => void>();
 
@@ -40,7 +41,7 @@ export class AwsServices {
   ): void {
     this.objects.set(type, [...this.all(type).filter(({ id }) => id !== object.id), object]);
     const value = written?.secret_string_wo;
-    if (typeof value === "string") this.values.set(String(object.secret_id), value);
+    if (typeof value === "string") this.secrets.put(String(object.secret_id), value);
   }
 
   /** Metadata with the credentials of an instance's role. */
@@ -85,7 +86,7 @@ export class AwsServices {
   private reply({ action, resource }: Access, body: string): object | undefined {
     switch (action) {
       case GET_SECRET:
-        return { ARN: resource, SecretString: this.values.get(resource) };
+        return this.secrets.get(resource);
       case LEAVE_GROUP:
         this.leaving.get(new URLSearchParams(body).get("InstanceId") ?? "")?.();
         return undefined;
@@ -95,7 +96,7 @@ export class AwsServices {
   }
 
   private accessOf(target: string, body: string): Access {
-    if (target === "secretsmanager.GetSecretValue") return this.secretAccess(body);
+    if (target === "secretsmanager.GetSecretValue") return secretAccess(body);
     const action = this.logs.actionOf(target);
     if (action === undefined) return groupAccess(body);
     return { action, resource: this.logs.resourceOf(body, this.all("aws_cloudwatch_log_group")) };
@@ -104,12 +105,11 @@ export class AwsServices {
   private all(type: string): CloudObject[] {
     return this.objects.get(type) ?? [];
   }
+}
 
-  private secretAccess(body: string): Access {
-    const { SecretId: name } = JSON.parse(body) as { SecretId: string };
-    const secret = this.all("aws_secretsmanager_secret").find((one) => one.name === name);
-    return { action: GET_SECRET, resource: secret?.id ?? name };
-  }
+function secretAccess(body: string): Access {
+  const { SecretId: id } = JSON.parse(body) as { SecretId: string };
+  return { action: GET_SECRET, resource: id.startsWith("arn:") ? id : secretArn(id) };
 }
 
 function groupAccess(body: string): Access {

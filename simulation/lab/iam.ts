@@ -124,10 +124,10 @@ function allow(matching: readonly Statement[]): boolean {
   return matching.length > 0 && matching.every(({ Effect }) => Effect === "Allow");
 }
 
-/** Whether one of some patterns, in which * stands for any text, fits an action or an ARN. */
+/** Whether one of some patterns, in which * stands for any text and ? for any character, fits an action or an ARN. */
 function matches(patterns: Texts | undefined, text: string): boolean {
   return [patterns ?? []].flat().some((pattern) => {
-    const parts = pattern.split("*").map((part) => part.replace(/[.+?^${}()|[\]\\]/g, "\\$&"));
-    return new RegExp(`^${parts.join(".*")}$`).test(text);
+    const parts = pattern.split("*").map((part) => part.replace(/[.+^${}()|[\]\\]/g, "\\$&"));
+    return new RegExp(`^${parts.join(".*").replaceAll("?", ".")}$`).test(text);
   });
 }

@@ -26,6 +26,7 @@ import { forward, LabMachine, type LabMachineOptions, needsContainers } from "./
 import { privatePlace } from "./network-settings";
 import { OwnHosts } from "./own-hosts";
 import { RESOLVER } from "./cloud-init-seed";
+import type { SecretValues } from "./secret-values";
 import { DISKS, MACHINES, NAMES, sweepLab } from "./sweep-lab";
 import { Downloads, SERVICE_ADDRESSES, VpcServices } from "./vpc-services";
 
@@ -58,6 +59,8 @@ export interface Lab extends SimulatedAccount {
   hide(subnet: string, host: string): Promise<void>;
   /** The credentials of machines and tasks, with which a server of your own can check requests. */
   readonly iam: Iam;
+  /** The values in Secrets Manager. */
+  readonly secrets: SecretValues;
   /** Texts that machines have written to a stream in CloudWatch, in the order they came. */
   logTexts(group: string, stream: string): readonly string[];
   /** Sets the circumstances of the machine at an address, before it is created or while it runs. */
@@ -122,6 +125,7 @@ async function openAccount(
     addName: (name, address) => services.names.register(address, name),
     hide: (subnet, host) => lab.hide(subnet, host),
     iam: services.aws.iam,
+    secrets: services.aws.secrets,
     logTexts: (group, stream) => services.aws.logs.texts(group, stream),
     setForAll: (wanted) => void circumstances.set(EVERYWHERE, wanted),
     setCircumstances: async (address, wanted) => {

@@ -14,3 +14,6 @@ export const CLIENTS = { javascript: "javascript", python: "app-python" } as con
 
 /** The volume of the task `neighbour`. */
 export const VOLUME = "notes";
+
+/** The secret of the services `reader` and `spare`, named as by RDS. */
+export const DATABASE_SECRET = "rds!db-0a1b";

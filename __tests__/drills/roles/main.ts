@@ -16,11 +16,15 @@ import {
 } from "../../../lib";
 import { iamArn } from "../../../simulation/aws/provider/aws/naming";
 import { REGION } from "../../../simulation/lab/iam";
-import { type Declared, VOLUME } from "./declared";
+import { secretArn } from "../../../simulation/lab/secret-values";
+import { DATABASE_SECRET, type Declared, VOLUME } from "./declared";
 
 const ACTIONS = ["s3:ListBucket", "s3:GetBucketLocation", "s3:GetObject", "s3:PutObject", "s3:DeleteObject"];
 
-/** A task, a Compose service, a job and a backup, each with a role for its own bucket, and a neighbour without a role. */
+/**
+ * A task, a Compose service, a job and a backup, each with a role for its own bucket, and a neighbour without a role. Two more services
+ * have a password that AWS rotates.
+ */
 function main(): void {
   const app = new App();
   const { masters, agents, image, endpoint, backupAt } = app.node.getContext("labRoles") as Declared;
@@ -54,6 +58,19 @@ function main(): void {
     user: "root",
     volumes: [{ volume, path: "/data" }],
   });
+  const readers = [
+    ["reader", 2, secretArn(DATABASE_SECRET)],
+    ["spare", 1, DATABASE_SECRET],
+  ] as const;
+  for (const [taskName, replicas, secret] of readers)
+    new MesosTask(stack, taskName, {
+      ...common,
+      taskName,
+      replicas,
+      memoryMiB: 64,
+      command: ["sh", "-c", `echo "${taskName} has $PASSWORD"; exec sleep infinity`],
+      secrets: { PASSWORD: TaskSecret.fromSecretsManager(secret, { field: "password" }) },
+    });
   new ComposeApplication(stack, "app", {
     cluster,
     files: [path.join(__dirname, "compose.yaml")],

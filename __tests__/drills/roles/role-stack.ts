@@ -1,13 +1,15 @@
+import { randomUUID } from "node:crypto";
 import type { Lab } from "../../../simulation/lab";
 import type { Iam } from "../../../simulation/lab/iam";
 import type { LabPlace } from "../../../simulation/lab/run-lab";
+import { secretArn, type SecretValues } from "../../../simulation/lab/secret-values";
 import { WEB_ADDRESS } from "../../../simulation/lab/vpc-services";
 import type { SimulatedProject } from "../../../simulation/project/simulated-project";
 import { useProgram } from "../edit-project";
 import type { RunOptions } from "../harness";
 import { pullName } from "../images/image-layout";
 import { LabCluster } from "../lab-cluster";
-import type { Declared } from "./declared";
+import { DATABASE_SECRET, type Declared } from "./declared";
 import { IMAGE } from "./image";
 import { S3Server } from "./s3-server";
 
@@ -24,6 +26,7 @@ export interface RoleStack {
   readonly project: SimulatedProject<Lab>;
   readonly cluster: LabCluster;
   readonly iam: Iam;
+  readonly secrets: SecretValues;
   readonly s3: S3Server;
   /** The outputs of all commands so far. */
   readonly outputs: string[];
@@ -41,7 +44,15 @@ export async function startStack(
   useProgram(project, "roles");
   lab.iam.longestSessionSec = SESSION_SEC;
   const s3 = new S3Server(lab.iam, await lab.network.listen(S3_PORT));
-  return { project, cluster: new LabCluster(lab), iam: lab.iam, s3, outputs: [] };
+  putPassword(lab.secrets);
+  return { project, cluster: new LabCluster(lab), iam: lab.iam, secrets: lab.secrets, s3, outputs: [] };
+}
+
+/** Gives the database a new password, and returns it. */
+export function putPassword(secrets: SecretValues): string {
+  const password = randomUUID();
+  secrets.put(secretArn(DATABASE_SECRET), JSON.stringify({ username: "admin", password }));
+  return password;
 }
 
 /**

@@ -18,6 +18,7 @@ import {
   restore,
 } from "./renewals";
 import { command, type RoleStack, startStack } from "./role-stack";
+import { rotatePassword } from "./rotation";
 
 describeCluster(
   {
@@ -37,6 +38,7 @@ describeCluster(
     drill("role-neighbour", "a task without a role gets no credentials", neighbourGetsNothing);
     drill("role-trust", "neither an agent nor a task can assume a role", onlyMastersAssume);
     drill("role-metadata", "no task reaches the metadata service", metadataIsClosed);
+    drill("secret-rotation", "a rotated password restarts each replica that has it, once", rotatePassword);
     drill("role-backup", "one process of restic outlives its first credentials", backUpSlowly);
     drill("role-restore", "`restore` reads the backup with its role", restore, { after: ["role-backup"] });
     drill("role-expiry", "both SDKs outlive their first credentials", outliveFirstCredentials);
