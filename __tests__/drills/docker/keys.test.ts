@@ -13,6 +13,8 @@ const NOT_COMPARED = [
   "/volumes.external",
   // Only `driver: none` has an effect, which leaves no output to compare.
   "logging",
+  // Every task has a namespace of its own, as by default under Docker. Other values are refused, or reported as not shared.
+  "ipc",
   // Only Swarm reads these.
   "deploy.placement.constraints",
   "deploy.placement.max_replicas_per_node",
