@@ -8,6 +8,7 @@ import { ERROR_CODES } from "../../lib/contracts/condition-marks";
 import type { Choice } from "./chosen-services";
 import { refuseLostData } from "./data-guard";
 import { leftAtDeploy } from "./leftovers";
+import { refuseMistakenPreview } from "./mistaken-preview";
 import { planPart, planUnstarted } from "./part";
 import { withoutRefusals } from "./part/records";
 import { withAwaited } from "./part/stack-part";
@@ -68,6 +69,7 @@ export class StackPlanner {
 
   /** The plan to apply. It is the first one, unless the masters or the registries add to it, or only some services are named. */
   public async completed(runner: StackRunner, planned: DeployPlan): Promise<DeployPlan> {
+    await refuseMistakenPreview(planned);
     const { session } = this;
     const { plan, template } = planned;
     const changes = plan === undefined ? resourcesOf(template) : changesOf(plan, template);
