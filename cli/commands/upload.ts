@@ -47,7 +47,8 @@ async function upload(project: DeployedProject, overwrite: readonly string[]): P
   const manifests = uploads.map(({ manifest }) => manifest);
   const places = overwrite.map((given) => uploadLocation(given, manifests));
   const folders = Object.fromEntries(manifests.map(({ name, source }) => [name, source]));
-  const by = withCommits(newSignature(), readCheckout(project.folder, { project: ".", folders }));
+  const sources = { project: path.resolve(project.folder), folders };
+  const by = withCommits(newSignature(), readCheckout(stackFolder(project.folder, project.stack), sources));
   for (const stack of stacks) {
     const refusal = missingInputsRefusal(readInputs(stackFolder(project.folder, stack), project.folder), []);
     if (refusal !== undefined) throw new Error(refusal);

@@ -8,6 +8,7 @@ import { outputsOf, type StateResource } from "../../client/terraform/plan";
 import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
 import { plannedCluster } from "./deployed-clusters";
 import { refuseLostData } from "./data-guard";
+import { plannedCommits } from "./planned-commits";
 import { inSession, type Session } from "./session";
 import type { PlannedStack, StackRunner } from "../../client/terraform/stack-runner";
 
@@ -88,9 +89,11 @@ export class PhasedDeployer {
   /**
    * Prints a plan and some more lines, and asks.
    *
-   * @throws Error unless the user answers yes
+   * @throws Error if a guard of `deploy` refuses the plan, or the user does not answer yes
    */
   public async approve(planned: PlannedStack, lines: readonly string[], question: string): Promise<void> {
+    const { refusal } = (await plannedCommits(planned, [])) ?? {};
+    if (refusal !== undefined) throw new Error(refusal);
     await showPlan({ ...planned, warnings: await refuseLostData(planned) }, this.options);
     if (lines.length > 0) ["", ...lines].forEach(print);
     if (planned.plan !== undefined) await confirm(question, this.options, this.signal);

@@ -78,15 +78,17 @@ export async function plannedCommits(
 /**
  * The same check for a command that applies the stacks in several phases, before the first one.
  *
+ * @param cluster absent if its masters cannot be asked, so that only the checkout itself is checked
  * @throws Error if the commit of a stack is older than the live one, or its checkout is incomplete
  */
-export async function refuseOlderCommits(project: string, cluster: DeployedCluster): Promise<void> {
+export async function refuseOlderCommits(project: string, cluster?: DeployedCluster): Promise<void> {
   const memo = inMemory();
   for (const [name, template] of readProject(project))
     for (const { block } of resourcesOf(template)) {
       const checkout = checkoutIn(block, stackFolder(project, name), memo);
       if (checkout === undefined) continue;
-      const live = await resultsOn(cluster)("live-commits", { names: [...checkout.tasks.keys()] });
+      const names = [...checkout.tasks.keys()];
+      const live = cluster ? await resultsOn(cluster)("live-commits", { names }) : [];
       const { refusal } = evaluateCommits(checkout, live);
       if (refusal !== undefined) throw new Error(refusal);
     }

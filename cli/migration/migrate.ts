@@ -1,5 +1,6 @@
 /** Plans and runs the migration of the old clusters in a session of `deploy` or `diff`. */
 import { type ApplyOptions, confirm } from "../deploy/apply";
+import { refuseOlderCommits } from "../deploy/planned-commits";
 import { Results } from "../deploy/progress/results";
 import { checkServices } from "../deploy/service-check";
 import type { Session } from "../deploy/session";
@@ -67,6 +68,7 @@ export async function migrate(
   options: ApplyOptions & { readonly skipUrlCheck?: boolean },
   names: readonly string[],
 ): Promise<string[]> {
+  await refuseOlderCommits(session.project);
   const migration = await planMigration(session);
   const { stacks, clusters } = migration;
   migration.lines.forEach(print);

@@ -8,6 +8,7 @@ import { command } from "../../../cli/commands/move-data";
 import type { DataLoss } from "../../../lib/contracts/data-losses";
 import { hasDataRecord, lostData } from "../../../cli/deploy/data-guard";
 import { applyPreservingMachines } from "../../../cli/deploy/machines/machine-stack";
+import { refuseOlderCommits } from "../../../cli/deploy/planned-commits";
 import { readProject, readStack } from "../../../client/stacks/stack-files";
 import { StackRunner } from "../../../client/terraform/stack-runner";
 import { rule } from "./safety-rules";
@@ -24,6 +25,7 @@ jest.mock("../../../client/cluster/volumes/volume-lock", () =>
 jest.mock("../../../client/cluster/volumes/volume-users");
 jest.mock("../../../cli/deploy/data-guard");
 jest.mock("../../../cli/deploy/machines/machine-stack");
+jest.mock("../../../cli/deploy/planned-commits");
 jest.mock("../../../client/stacks/stack-files");
 jest.mock("../../../client/terminal/print");
 jest.mock("../../../client/terraform/stack-runner");
@@ -109,6 +111,12 @@ describe("move-data for a Compose application", () => {
     jest.mocked(unpack).mockRejectedValueOnce(new Error("disk full"));
 
     expect(await moveData([LOSS])).toEqual({ ...refused("disk full"), hasVolume: true, isChecked: true });
+  });
+
+  it("changes nothing from an outdated or incomplete checkout", async () => {
+    jest.mocked(refuseOlderCommits).mockRejectedValueOnce(new Error("run git pull"));
+
+    expect(await moveData([LOSS])).toEqual(refused("run git pull"));
   });
 
   it("stops no service if a later one has several replicas", async () => {

@@ -1,11 +1,13 @@
 import type { QueryAll } from "../../../client/cluster/data-guard";
 import { stackPart } from "../../../cli/deploy/part/stack-part";
 import { blockOf } from "../../../cli/deploy/part/dependencies";
+import { PhasedDeployer } from "../../../cli/deploy/phased-deployer";
 import { plannedCommits, refuseOlderCommits } from "../../../cli/deploy/planned-commits";
 import { changesOf } from "../../../cli/deploy/summary/changes";
 import { tasksOf } from "../../../cli/deploy/summary/tasks";
 import { mastersOf } from "../../../client/cluster/launcher";
 import { ownOutputs } from "../../../client/cluster/outputs/cluster-outputs";
+import * as inputs from "../../../client/cluster/releases/missing-inputs";
 import { readRepository, workTreeOf } from "../../../client/cluster/releases/repository";
 import { readProject } from "../../../client/stacks/stack-files";
 import { MesosTask } from "../../../lib";
@@ -14,6 +16,10 @@ import { importedCluster } from "../../support/stacks";
 import { planOf, synthesized } from "./summary/plans";
 
 jest.mock("../../../client/cluster/releases/repository");
+jest.mock("../../../client/cluster/releases/missing-inputs", () => {
+  const real = jest.requireActual<typeof inputs>("../../../client/cluster/releases/missing-inputs");
+  return { ...real, readInputs: jest.fn(real.readInputs) };
+});
 jest.mock("../../../client/cluster/launcher");
 jest.mock("../../../client/stacks/stack-files", () => ({
   ...jest.requireActual<object>("../../../client/stacks/stack-files"),
@@ -90,4 +96,26 @@ it("refuses it before any plan, for commands that change machines", async () => 
 
   await expect(check("worker")).rejects.toThrow("2222222");
   await expect(check("of-another-project")).resolves.toBeUndefined();
+});
+
+describe("a checkout without its submodule", () => {
+  const planned = { name: "test", folder: ".", lines: [], ...planOf(stackWith("a:1"), stackWith("a:2")) };
+  beforeEach(() => {
+    const web = { sources: [], ignored: [], gaps: ["theme is a submodule that is not checked out"] };
+    jest.mocked(inputs.readInputs).mockReturnValue({ project: ".", byTask: new Map([["web", web]]) });
+    jest.mocked(ownOutputs).mockReturnValue([]);
+  });
+  afterEach(() => jest.mocked(inputs.readInputs).mockReset());
+
+  it("is refused by the commands that deploy in phases, such as move-volume", async () => {
+    const deployer = Object.create(PhasedDeployer.prototype) as PhasedDeployer;
+
+    await expect(deployer.approve(planned, [], "Move the data?")).rejects.toThrow("theme is a submodule");
+  });
+
+  it("is refused without masters, as before a migration", async () => {
+    jest.mocked(readProject).mockReturnValue(new Map([["test", planned.template]]));
+
+    await expect(refuseOlderCommits(".")).rejects.toThrow("theme is a submodule");
+  });
 });

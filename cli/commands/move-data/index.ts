@@ -5,6 +5,7 @@ import type { DeployedCluster, DeployedProject } from "../../../client/cluster/d
 import { skipSynthOption, withEditsOption } from "../../command-line/deploy-options";
 import { applyPreservingMachines, type ApplyOptions, checkPlan } from "../../deploy/machines/machine-stack";
 import type { EditOptions } from "../../deploy/machines/other-edits";
+import { refuseOlderCommits } from "../../deploy/planned-commits";
 import { buildsAndChecks } from "../../deploy/prepare-first";
 import { resolveMachine } from "../../../client/cluster/nodes";
 import { operating } from "../../../client/cluster/operations";
@@ -52,6 +53,7 @@ export const command: Command = new Command("move-data")
  * @throws Error if a phase fails; a task whose data was not copied goes on
  */
 async function moveData(project: DeployedProject, { withEdits }: EditOptions): Promise<void> {
+  await refuseOlderCommits(project.folder, await project.cluster());
   const replicas = await queryReplicas(await project.cluster());
   const tasks = await tasksToMove(project, replicas, { withEdits });
   if (tasks.length === 0)
