@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { parsed } from "../../lib/contracts/attempt";
-import { exists, namesIn } from "../../lib/contracts/existence";
+import { canReach, exists, namesIn } from "../../lib/contracts/existence";
 import { textOrEmpty } from "../../lib/contracts/text-file";
 import type { Block, Template } from "./template";
 
@@ -50,7 +50,7 @@ export function localPaths(folder: string, { config }: Backend): Record<"path" |
 
 /** The state file in a renamed project, if a backend still has its former absolute path, as cdktf writes it by default. */
 export function movedState(project: string, { type, config: { path: old } }: Backend): string | undefined {
-  if (type !== "local" || typeof old !== "string" || !path.isAbsolute(old) || exists(old)) return undefined;
+  if (type !== "local" || typeof old !== "string" || !path.isAbsolute(old) || canReach(old)) return undefined;
   const file = path.resolve(project, path.basename(old));
   return exists(file) ? file : undefined;
 }

@@ -1,5 +1,5 @@
 /** Tells a missing file from one that cannot be read. Node's `existsSync` takes both for missing. */
-import { lstatSync, readdirSync } from "node:fs";
+import { accessSync, lstatSync, readdirSync } from "node:fs";
 
 /** The codes with which the system says that a path has no file, or cannot have one. */
 const MISSING = ["ENOTDIR", "ENAMETOOLONG", "ERR_INVALID_ARG_VALUE"];
@@ -13,6 +13,16 @@ export function exists(path: string): boolean {
     return lstatSync(path, { throwIfNoEntry: false }) !== undefined;
   } catch (error) {
     return !MISSING.includes((error as NodeJS.ErrnoException).code ?? "");
+  }
+}
+
+/** For a path that a state or a record has from another checkout. It may lie in a colleague's home, and then ours takes its place. */
+export function canReach(path: string): boolean {
+  try {
+    accessSync(path);
+    return true;
+  } catch {
+    return false;
   }
 }
 

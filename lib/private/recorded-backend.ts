@@ -4,7 +4,7 @@ import { realpathSync, writeFileSync } from "node:fs";
 import { basename, dirname, isAbsolute, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { attempt } from "../contracts/attempt";
-import { exists } from "../contracts/existence";
+import { canReach } from "../contracts/existence";
 import { readJson } from "../contracts/text-file";
 import { dataFolder, localBackendOf } from "./local-state";
 import { writableStackFolder } from "./synth-output";
@@ -63,8 +63,8 @@ function read(file: string): Recorded | undefined {
 function isSameFile(folder: string, before: Backend["config"], after: Backend["config"]): boolean {
   const [recorded, current] = [String(before.path), resolve(folder, String(after.path))];
   const old = resolve(folder, recorded);
-  if (!exists(old)) return isAbsolute(recorded) && basename(old) === basename(current);
-  return exists(current) && realpathSync(old) === realpathSync(current);
+  if (!canReach(old)) return isAbsolute(recorded) && basename(old) === basename(current);
+  return canReach(current) && realpathSync(old) === realpathSync(current);
 }
 
 function isSameObject(before: Backend["config"], after: Backend["config"]): boolean {

@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { exists } from "../../../lib/contracts/existence";
+import { canReach } from "../../../lib/contracts/existence";
 import { expandHome } from "../../ssh-keys/read-key";
 import { readStackOrNothing } from "../../stacks/stack-files";
 import { SIMULATED_VARIABLE } from "../../terraform/aws-environment";
@@ -9,7 +9,7 @@ import { type ClusterOutput, ownOutputs } from "./cluster-outputs";
  * Finds the private key of a cluster on this computer. The last deploy may have run on another one, with the key at another path.
  *
  * @param folder folder of the synthesized stack
- * @returns the first path that exists, or else that of the last deploy
+ * @returns the first path that this user can reach, or else that of the last deploy
  */
 export function keyFileOf(cluster: ClusterOutput, folder: string): string {
   const { output = {}, variable = {}, "//": comments } = readStackOrNothing(folder);
@@ -28,5 +28,5 @@ export function keyFileOf(cluster: ClusterOutput, folder: string): string {
   ];
   const absolute = (path: string) => resolve(folder, expandHome(path));
   const files = paths.flatMap((path) => (typeof path === "string" && path !== "" ? absolute(path) : []));
-  return files.find(exists) ?? files.find((file) => exists(`${file}.pub`)) ?? cluster.key_file;
+  return files.find(canReach) ?? files.find((file) => canReach(`${file}.pub`)) ?? cluster.key_file;
 }

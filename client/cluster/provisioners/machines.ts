@@ -1,5 +1,5 @@
 /** Turns the input of a provisioner into machines. */
-import { exists } from "../../../lib/contracts/existence";
+import { canReach } from "../../../lib/contracts/existence";
 import {
   type DeclaredAccess,
   type ProvisionerAccess,
@@ -70,7 +70,7 @@ export function declaredOf(access: ProvisionerAccess): DeclaredAccess {
     const now = hosts.find((one) => (one.name ?? one.host) === (old.name || old.host));
     return now === undefined ? old : { ...now, record: old.record };
   });
-  const keyFile = exists(expandHome(stored.key_file))
+  const keyFile = canReach(expandHome(stored.key_file))
     ? stored.key_file
     : (process.env[keyVariable] ?? access.keyFile) || stored.key_file;
   return {

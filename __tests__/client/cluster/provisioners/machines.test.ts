@@ -1,5 +1,18 @@
+import type * as fs from "node:fs";
 import type { StoredAccess } from "../../../../lib/contracts/provisioner-access";
 import { declaredOf } from "../../../../client/cluster/provisioners/machines";
+
+jest.mock("node:fs", () => {
+  const real = jest.requireActual<typeof fs>("node:fs");
+  const closed =
+    (call: (...args: never[]) => unknown) =>
+    (...args: never[]) => {
+      if (String(args[0]).startsWith("/home/colleague/"))
+        throw Object.assign(new Error(), { code: "EACCES" });
+      return call(...args);
+    };
+  return { ...real, accessSync: closed(real.accessSync), lstatSync: closed(real.lstatSync) };
+});
 
 const STORED = { hosts: "", user: "me", port: "22", key_file: "/no/key", bastion: "", bastion_port: "2222" };
 const declared = (stored: Partial<typeof STORED>, more: Partial<StoredAccess> = {}) =>
@@ -35,5 +48,11 @@ describe("the logins in a state", () => {
       "/of/program",
       "/of/variable",
     ]);
+  });
+
+  it("give way to it if theirs is in a home that this user may not enter", () => {
+    const key_file = "/home/colleague/.ssh/key";
+
+    expect(declared({ key_file }, { keyFile: "/of/program" }).keyFile).toBe("/of/program");
   });
 });
