@@ -26,7 +26,9 @@ export function stageProject(
   const filter = (from: string, to: string): boolean => {
     const outside = linkOutOfCopy(source, from);
     if (outside !== undefined) fs.symlinkSync(outside, to);
-    return outside === undefined && path.resolve(from) !== synthesized;
+    // The file .git of a submodule names a folder that the copy lacks, so git would fail there.
+    const isPointer = path.basename(from) === ".git" && fs.lstatSync(from).isFile();
+    return outside === undefined && !isPointer && path.resolve(from) !== synthesized;
   };
   for (const entry of fs.readdirSync(source).filter((name) => !LEFT_OUT.test(name))) {
     const options = { recursive: true, verbatimSymlinks: true, filter };
@@ -50,7 +52,10 @@ export function requireProject(source: string): void {
 
 /** The absolute target of a link to something that exists but is not copied. Other links stay as they are: images may contain them. */
 function linkOutOfCopy(project: string, file: string): string | undefined {
-  if (!fs.lstatSync(file).isSymbolicLink()) return undefined;
+  const stats = fs.lstatSync(file);
+  // A password manager serves it, and no copy could.
+  if (stats.isFIFO()) return path.resolve(file);
+  if (!stats.isSymbolicLink()) return undefined;
   const target = path.resolve(path.dirname(file), fs.readlinkSync(file));
   const [top = ""] = path.relative(project, target).split(path.sep);
   // This matches ".." too.

@@ -2,6 +2,7 @@ import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { attempt } from "../../lib/contracts/attempt";
+import { askGit } from "../../lib/contracts/git";
 
 /** Folders in a home with keys, credentials and host-key records. Terraform gets the rehearsal's instead. */
 const PRIVATE_FOLDERS = [".ssh", ".aws", ".cdktf-mesos"];
@@ -24,6 +25,7 @@ export interface Cover {
  */
 export function fillHome(home: string, privateKeyFile: string): Cover[] {
   for (const name of PRIVATE_FOLDERS) fs.mkdirSync(path.join(home, name), { recursive: true, mode: 0o700 });
+  copyTrustedRepositories(home);
   const covered = userHomes().flatMap((userHome) =>
     PRIVATE_FOLDERS.map((name) => ({ place: path.join(userHome, name), by: path.join(home, name) })),
   );
@@ -60,4 +62,13 @@ function isFolder(folder: string): boolean {
 function namesIn(folder: string): string[] {
   const entries = attempt(() => fs.readdirSync(folder, { withFileTypes: true })) ?? [];
   return entries.filter((entry) => entry.isFile()).map(({ name }) => name);
+}
+
+/** Git finds the user's repository around the copy of the project. Without `safe.directory`, it would refuse that in a CI container. */
+function copyTrustedRepositories(home: string): void {
+  const args = ["config", "--global", "--includes", "--get-all", "safe.directory"];
+  const lines = attempt(() => askGit(home, args))
+    ?.split("\n")
+    .map((folder) => `directory = ${JSON.stringify(folder)}\n`);
+  if (lines) fs.writeFileSync(path.join(home, ".gitconfig"), `[safe]\n${lines.join("")}`);
 }

@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import {
   existsSync,
   lstatSync,
@@ -80,5 +81,15 @@ describe("stageProject", () => {
       links.dangling,
       join(source, ".env"),
     ]);
+  });
+
+  it("leaves out a submodule's pointer to its repository, and links to a pipe", () => {
+    write("theme/.git", "gitdir: ../.git/modules/theme");
+    execFileSync("mkfifo", [join(source, "theme/.env")]);
+
+    stageProject(source, target);
+
+    expect(readdirSync(join(target, "theme"))).toEqual([".env"]);
+    expect(readlinkSync(join(target, "theme/.env"))).toBe(join(source, "theme/.env"));
   });
 });
