@@ -30,7 +30,7 @@ export async function refuseLostBackups(
       throw new Error(
         `the backups of ${volume.name} are in ${printable(folder)} on the root disk of ${volume.agent}, and would be deleted with it. ` +
           "Set 'repository' of the VolumeBackup to a bucket, deploy, and run its job; then run this command again. " +
-          "To keep the old backups too, copy that folder first",
+          "To keep the old backups too, copy that folder first. If you cannot deploy, move it to another machine instead",
       );
     }
 }
