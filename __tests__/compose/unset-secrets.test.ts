@@ -75,11 +75,12 @@ describe.each([
   [`encrypted:${"B".repeat(140)}`, "dotenvx run"],
   ["$(pass shop/database)", "export its output"],
 ])("the value %s in .env", (value, fix) => {
-  const refusals = (keys: string, props = {}) =>
-    inspect(web(keys), { ".env": `DB_PASSWORD=${value}\n` }, props).findings.refused;
+  const files = { ".env": `DB_PASSWORD=${value}\n` };
+  const stack = (keys: string, props = {}) => Testing.synth(declare(web(keys), files, props).stack);
 
-  it.each(["environment: { PASSWORD: $DB_PASSWORD }", "env_file: .env"])("is refused with %s", (keys) => {
-    expect(refusals(keys)).toEqual([expect.stringContaining(fix)]);
-    expect(refusals(keys, { services: { web: { plainVariables: ["DB_PASSWORD"] } } })).toEqual([]);
+  it.each(["environment: { PASSWORD: $DB_PASSWORD }", "env_file: .env"])("stops a plan with %s", (keys) => {
+    expect(stack(keys)).toMatch(new RegExp(`"error_message": "[^"]*a deploy stops[^"]*${fix}`));
+    expect(stack(keys, { services: { web: { plainVariables: ["DB_PASSWORD"] } } })).not.toContain(fix);
+    expect(inspect(web(keys), files).findings.warning).toContainEqual(expect.stringContaining(fix));
   });
 });

@@ -9,14 +9,14 @@ import { deployedHashOf } from "../../private/construct-paths";
 
 /**
  * Records which variables of an application have values, and stops a plan that lacks one of them. Terraform keeps the old entry of each missing variable,
- * so the condition can read it. Unset secrets stop even the first plan. A destroy passes.
+ * so the condition can read it. Unset and unresolved secrets stop even the first plan. A destroy passes.
  *
  * @param launcher the record is a part of the cluster, so that a deploy of one service writes it too
  */
 export function preserveVariables(
   launcher: Construct,
   application: Construct,
-  { services, variables, unsetSecrets, envFile }: ApplicationPlan,
+  { services, variables, unsetSecrets, envFile, findings }: ApplicationPlan,
 ): void {
   const { node } = application;
   const missing = [...variables].filter(([, { state }]) => state === "missing").map(([name]) => name);
@@ -26,15 +26,16 @@ export function preserveVariables(
     condition: `\${length(${lost}) == 0}`,
     errorMessage: missingVariablesText(terraformLiteral(node.path), `\${join(", ", ${lost})}`),
   };
-  const secretsCheck = {
+  const unresolved = findings().find(({ topic }) => topic === "unresolved");
+  const secretsChecks = [
+    ...(unsetSecrets.length > 0 ? [unsetSecretsText(node.path, unsetSecrets, envFile)] : []),
+    ...(unresolved ? [`${node.path}: ${unresolved.text}`] : []),
+  ].map((text) => ({
     // A condition must refer to something. The advice for lost values comes first.
     condition: `\${self.input == null || length(${lost}) > 0}`,
-    errorMessage: terraformLiteral(unsetSecretsText(node.path, unsetSecrets, envFile)),
-  };
-  const postcondition = [
-    ...(missing.length > 0 ? [check] : []),
-    ...(unsetSecrets.length > 0 ? [secretsCheck] : []),
-  ];
+    errorMessage: terraformLiteral(text),
+  }));
+  const postcondition = [...(missing.length > 0 ? [check] : []), ...secretsChecks];
   const record = new TerraformData(launcher, `Variables-${deployedHashOf(application)}`, {
     input: Object.fromEntries(
       [...variables].map(([name, { state }]) => [keyOf(name), state === "set" ? terraformLiteral(name) : ""]),

@@ -35,7 +35,10 @@ export function variablesOf(service: ComposeService): ServiceVariable[] {
     const value = tree.value as string;
     const names = [name, wholeVariable(name, tree)];
     const variable = { name, value, tree, isPlain: plainVariables.some((one) => names.includes(one)) };
-    return service.attempt(["environment"], () => checked(variable)) ?? [];
+    if (service.attempt(["environment"], () => checked(variable)) === undefined) return [];
+    const unresolved = tree.variables?.length && !variable.isPlain && unresolvedSecret(name, value);
+    if (unresolved) service.report("warning", ["environment"], unresolved, "unresolved");
+    return variable;
   });
 }
 
@@ -48,7 +51,7 @@ function wholeVariable(name: string, { template = "" }: Tree): string | undefine
 
 /** A wrong name is not shown, because it may be a line of a key that lacks its quotes. */
 function checked(variable: ServiceVariable): ServiceVariable {
-  const { name, value, tree, isPlain } = variable;
+  const { name, value, tree } = variable;
   if (!VARIABLE_NAME.test(name))
     throw new Unreadable(
       'the name of a variable must have only ASCII characters, without blanks and "="; rename it',
@@ -56,12 +59,6 @@ function checked(variable: ServiceVariable): ServiceVariable {
     );
   if (value.includes("\0"))
     throw new Unreadable(`the value of ${name} must have no NUL character; remove it`, tree.at);
-  const unresolved = tree.variables?.length && !isPlain ? unresolvedSecret(name, value) : undefined;
-  if (unresolved !== undefined)
-    throw new Unreadable(
-      `the value of ${name} is still ${unresolved}. If the container resolves it, list ${name} in the service's plainVariables`,
-      tree.at,
-    );
   return variable;
 }
 

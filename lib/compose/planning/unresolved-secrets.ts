@@ -12,9 +12,15 @@ const FORMS: readonly (readonly [RegExp, string])[] = [
   [/\bencrypted:[A-Za-z\d+/]{100}/, "encrypted by dotenvx; deploy through dotenvx run, or decrypt the file"],
 ];
 
-/** What a variable has in place of its secret, and the fix; undefined for an ordinary value. */
+const COMMAND =
+  "a command, which no file of variables runs; export its output in your shell, or write that into the file";
+
+/** The problem of such a variable, and its fix; undefined for an ordinary value. */
 export function unresolvedSecret(name: string, value: string): string | undefined {
-  if (isSecretName(name) && /^\$\(\w.*\)$/.test(value))
-    return "a command, which no file of variables runs; export its output in your shell, or write that into the file";
-  return FORMS.find(([form]) => form.test(value))?.[1];
+  const isCommand = isSecretName(name) && /^\$\(\w.*\)$/.test(value);
+  const kind = isCommand ? COMMAND : FORMS.find(([form]) => form.test(value))?.[1];
+  return (
+    kind &&
+    `a deploy stops, because the value of ${name} is still ${kind}. If the container resolves it, list ${name} in the service's plainVariables`
+  );
 }

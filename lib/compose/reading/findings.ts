@@ -20,8 +20,10 @@ export type Level = "refused" | "warning" | "decided" | "no effect";
  * - `routes`: the service's own `routes` would lift it, and with `all routes` those of all services behind the proxy.
  * - `challenge`: a certificate authority cannot reach the proxy.
  * - `option`: the mistake is in the service's options in the program, and the text names the property.
+ * - `unresolved`: a variable only stands for a secret. It stops a plan, but no synth, which commands such as `logs` and `destroy` need.
  */
-export type Topic = "mount" | "upload" | "consent" | "routes" | "all routes" | "challenge" | "option";
+export type Topic =
+  "mount" | "upload" | "consent" | "routes" | "all routes" | "challenge" | "option" | "unresolved";
 
 /** Something that a user must know about a part of a Compose file. */
 export interface Finding {

@@ -150,7 +150,7 @@ export function evaluated<T>(
       .replace(/\$\{jsonencode\(var\.(\w+)\)\}/g, (all, name) => JSON.stringify(variable(name)) ?? all)
       .replace(/\$\{local\.\w*SecretsHash\w*\}/g, "0")
       .replace(/\$\{jsonencode\(local\.\w*SecretsHash\w*\)\}/g, '"0"')
-      .replace(/\$\{sensitive\(lookup\(var\.\w+, base64encode\(var\.(\w+)\), [^}]*\}/g, (_, name) =>
+      .replace(/\$\{sensitive\(lookup\(var\.\w+, sha256\(var\.(\w+)\), [^}]*\}/g, (_, name) =>
         btoa(variable(name) ?? name),
       )
       .replace(/\$\{(?!self\.)(\w+)\.([\w-]+)\.([\w.]+)\}/g, (_, type, id, name) =>
