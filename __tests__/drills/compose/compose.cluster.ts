@@ -40,6 +40,17 @@ describeCluster(
       "`connect` reaches a database, whose published port is closed on all machines",
       connect,
     );
+    drill(
+      "compose-health",
+      "`health` runs the checks of the Compose files, with their secrets",
+      async ({ project }) => {
+        const { code, output } = await project.cdktfMesos(["health"]);
+        expect({ code, output }).toMatchObject({
+          code: 0,
+          output: expect.stringMatching(/notes-db +healthy[^]*queue-redis +healthy/),
+        });
+      },
+    );
     drill("compose-restart", "the databases and the application behind the proxy are restarted", restart);
     drill(
       "compose-postgresql",
