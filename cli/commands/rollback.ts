@@ -60,7 +60,19 @@ async function rollback(name: string | undefined, { to }: { to?: string }): Prom
   const isImage =
     name === undefined || folders.some((one) => one.name === name) || pins.some(({ tag }) => tag === name);
   const members = isImage ? [] : await deployedMembers(deployed, name);
-  const atCommit = await tasksAt(deployed, to, [...folders, ...tagImages(pins)]);
+  const all = [...folders, ...tagImages(pins)];
+  const atCommit = await tasksAt(deployed, to, all);
+  // Otherwise the error would ask for an image.
+  if (
+    to !== undefined &&
+    name === undefined &&
+    !atCommit &&
+    all.length > 1 &&
+    all.every((one) => versionsNamed(one, to).length === 0)
+  )
+    throw new Error(
+      `--to must be a commit that releases lists, or a version that images lists, got ${JSON.stringify(to)}`,
+    );
   const built = folders.filter(({ users }) => users.some((user) => atCommit?.has(user.name)));
   const named = () =>
     name !== undefined && members.length > 0

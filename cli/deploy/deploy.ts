@@ -106,7 +106,10 @@ export async function deployStacks(
   const planner = new StackPlanner(session, choice, options);
   const early = planEarly(planner, known, signal);
   const deployPlan = async (runner: StackRunner, planned: DeployPlan): Promise<void> => {
-    if (planned.plan === undefined) return deployUnchanged(planned, options, signal);
+    if (planned.plan === undefined) {
+      if (planned.origin?.refusal !== undefined) throw new Error(planned.origin.refusal);
+      return deployUnchanged(planned, options, signal);
+    }
     const actions: PlanActions = {
       approve: async (part) => {
         await showPlan(part, options, planner.moves.queryOnce);

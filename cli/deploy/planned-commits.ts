@@ -9,7 +9,7 @@ import {
   readCheckout,
   repositoriesOf,
 } from "../../client/cluster/releases/checkout";
-import { readInputs } from "../../client/cluster/releases/missing-inputs";
+import { readInputs, missingInputsRefusal } from "../../client/cluster/releases/missing-inputs";
 import { evaluateCommits } from "../../client/cluster/releases/older-commit";
 import { readProject, stackFolder } from "../../client/stacks/stack-files";
 import { type Block, provisionerInput } from "../../client/stacks/template";
@@ -30,7 +30,8 @@ export interface PlannedCommits {
 }
 
 /**
- * Undefined if the plan changes nothing, or nothing of it is in git. The masters are not asked then.
+ * Undefined if nothing of the plan is in git. A plan without changes asks neither git nor the masters, and has at most a refusal: an
+ * outdated submodule hides the change that the user means to deploy.
  *
  * @param included the services and jobs of the plan. If it leaves other changes pending, only these get the commit
  */
@@ -39,7 +40,17 @@ export async function plannedCommits(
   included: readonly Pick<Job, "name">[],
   query = queryAll,
 ): Promise<PlannedCommits | undefined> {
-  if (plan === undefined) return undefined;
+  if (plan === undefined) {
+    const refusal = missingInputsRefusal(
+      readInputs(
+        folder,
+        folder,
+        included.map(({ name }) => name),
+      ),
+      [],
+    );
+    return refusal === undefined ? undefined : { commits: [], warnings: [], refusal };
+  }
   const [changes, memo] = [changesOf(plan, template), inMemory()];
   const outputs = ownOutputs(outputsOf(plan, "before"));
   const parts: PlannedCommits[] = [];

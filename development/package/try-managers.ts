@@ -23,9 +23,15 @@ export function tryPnpm(project: string): void {
 
 /** Installs the tarball with the newest Yarn. */
 export function tryYarn(project: string): void {
+  const ofNpm = (name: string) => command(project, "npm", "config", "get", name).trim();
+  const authorities = ofNpm("cafile");
   writeFileSync(
     join(project, ".yarnrc.yml"),
-    `nodeLinker: node-modules\nnpmRegistryServer: ${command(project, "npm", "config", "get", "registry")}`,
+    JSON.stringify({
+      nodeLinker: "node-modules",
+      npmRegistryServer: ofNpm("registry"),
+      httpsCaFilePath: authorities === "null" ? undefined : authorities,
+    }),
   );
   installWith("@yarnpkg/cli-dist", "Yarn", project);
 }

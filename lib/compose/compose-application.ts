@@ -158,10 +158,15 @@ function report(scope: Construct, plan: ApplicationPlan): void {
   const listed = (some: readonly string[]) => some.map((line) => `\n  ${line}`).join("");
   const [refused, warnings, idle] = [lines("refused"), lines("warning"), lines("no effect")];
   const problems = plan.findings().flatMap(({ topic, text }) => (topic === "option" ? printable(text) : []));
+  const isOfService = plan
+    .findings()
+    .some(({ level, path }) => level === "refused" && path[0] === "services");
   if (refused.length > 0)
     problems.unshift(
-      `the Compose file cannot run here, for ${plural(refused.length, "reason")}:${listed(refused)}\n` +
-        "Change the file, or give the service 'skip', 'ignoreKeys' or 'mounts' in 'services'",
+      `the Compose file cannot run here, for ${plural(refused.length, "reason")}:${listed(refused)}` +
+        (isOfService
+          ? "\nChange the file, or give the service 'skip', 'ignoreKeys' or 'mounts' in 'services'"
+          : ""),
     );
   if (problems.length > 0) throw new ValidationError(scope, [...new Set(problems)].join("\n"));
   for (const warning of warnings) Annotations.of(scope).addWarning(warning);

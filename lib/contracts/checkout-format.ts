@@ -19,7 +19,7 @@ export interface InputSource {
 /** All paths are relative to the project. */
 export interface TaskInputs {
   readonly sources: readonly InputSource[];
-  /** The files in them that git ignores. A folder that it ignores as a whole has a final slash, and stands for its files. */
+  /** The files in them that git ignores. A folder that it ignores as a whole has a final slash, and stands for those that are not listed. */
   readonly ignored: readonly string[];
   /** The parts of the commit that the sources lack, each with its fix. */
   readonly gaps: readonly string[];

@@ -477,7 +477,7 @@ function lossLine(loss: DataLoss): string {
 export function missingVariablesText(subject: string, names: string): string {
   return (
     `${subject}: the last deploy had values for these, which are missing now:\n  ${names}\n` +
-    "Restore .env, or set them in your shell. To continue without them, deploy once with empty values, such as NAME= in .env, " +
+    "Restore .env, or give them values in your shell, where an empty secret counts as missing. To continue without them, deploy once with empty values, such as NAME= in .env, " +
     "or with an empty env_file."
   );
 }

@@ -1,11 +1,11 @@
 import * as path from "node:path";
 import { attempt } from "../../lib/contracts/attempt";
 import { readStateFile, resourceIds } from "../../client/stacks/backend";
-import { PRODUCTION } from "../../lib/contracts/environment-format";
+import { PRODUCTION, isEnvironment } from "../../lib/contracts/environment-format";
 import { environmentsIn } from "../../client/stacks/environments";
 import { hasFiles, knownStacks } from "../../client/stacks/known-stacks";
 import { readManifest } from "../../client/stacks/manifest";
-import { stackFolder } from "../../client/stacks/stack-files";
+import { stackFolder, projectEnvironments } from "../../client/stacks/stack-files";
 
 /**
  * The stacks to destroy at the end of a simulation. With `--keep`, the user may have added, renamed or removed some.
@@ -22,7 +22,10 @@ export function stacksToDestroy(project: string, first: readonly string[]): read
   const taken = new Set(declared.flatMap(idsOf));
   // destroy refuses the name of any other stack that has left the program, and then destroys nothing
   const removed = knownStacks(project)
-    .filter(({ name, backend }) => backend.type === "local" && hasFiles(stackFolder(project, name)))
+    .filter(
+      ({ name, backend }) =>
+        backend.type === "local" && (hasFiles(stackFolder(project, name)) || isOther(project, name)),
+    )
     .map(({ name }) => name)
     .filter((name) => !idsOf(name).some((id) => taken.has(id)));
   const deployed = [...declared, ...removed].filter((name) => idsOf(name).length > 0);
@@ -34,11 +37,17 @@ export function destroyRuns(
   project: string,
   stacks: readonly string[],
 ): { stacks: readonly string[]; needsSynth: boolean }[] {
-  const environmentOf = (name: string) => environmentsIn(stackFolder(project, name))?.chosen ?? PRODUCTION;
+  const environmentOf = (name: string) =>
+    environmentsIn(stackFolder(project, name))?.chosen ?? (isOther(project, name) ? name : PRODUCTION);
   const { [PRODUCTION]: own, ...others } = Object.groupBy(stacks, environmentOf);
   const runs = [...Object.values(others), own].filter((one) => one !== undefined);
   const needsSynth = new Set([...stacks, ...(declaredStacks(project) ?? [])].map(environmentOf)).size > 1;
   return runs.map((one) => ({ stacks: one, needsSynth }));
+}
+
+/** Whether a stack has the name of an environment. cdktf deletes its folder when it synthesizes another one. */
+function isOther(project: string, name: string): boolean {
+  return isEnvironment(projectEnvironments(project)?.names ?? [], name);
 }
 
 /** The stacks of the last synth; undefined if it has failed. */

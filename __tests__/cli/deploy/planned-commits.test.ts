@@ -118,4 +118,10 @@ describe("a checkout without its submodule", () => {
 
     await expect(refuseOlderCommits(".")).rejects.toThrow("theme is a submodule");
   });
+
+  it("is refused without changes, since an outdated submodule may hide one", async () => {
+    const unchanged = { ...planned, plan: undefined };
+
+    expect((await plannedCommits(unchanged, [{ name: "web" }]))?.refusal).toContain("theme is a submodule");
+  });
 });

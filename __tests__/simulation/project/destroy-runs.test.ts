@@ -1,4 +1,4 @@
-import { destroyRuns } from "../../../simulation/project/stacks-to-destroy";
+import { destroyRuns, stacksToDestroy } from "../../../simulation/project/stacks-to-destroy";
 import { writeProject } from "../../compose/projects";
 
 /** A project with the stack `blog` and two environments, whose last synth has written this stack. */
@@ -26,4 +26,26 @@ it.each([
   ["staging", "staging", false],
 ])("destroys %s alone after a synth of %s, with another synth: %s", (stack, last, needsSynth) => {
   expect(destroyRuns(synthesizedFor(last), [stack])).toEqual([{ stacks: [stack], needsSynth }]);
+});
+
+it("destroys staging after cdktf has deleted its folder", () => {
+  const state = (id: string) =>
+    JSON.stringify({
+      resources: [{ mode: "managed", type: "null_resource", instances: [{ attributes: { id } }] }],
+    });
+  const project = writeProject({
+    "cdktf.out/stacks/blog/cdk.tf.json": "{}",
+    "cdktf.out/stacks/blog/environments.json": JSON.stringify({ chosen: "production", names: ["staging"] }),
+    "cdktf.out/manifest.json": JSON.stringify({
+      stacks: { blog: { name: "blog", dependencies: [], annotations: [] } },
+    }),
+    "cdktf.out/known-stacks/staging.json": JSON.stringify({ name: "staging", backend: { type: "local" } }),
+    "terraform.blog.tfstate": state("1"),
+    "terraform.staging.tfstate": state("2"),
+  });
+
+  expect(destroyRuns(project, stacksToDestroy(project, ["blog"]))).toEqual([
+    { stacks: ["staging"], needsSynth: true },
+    { stacks: ["blog"], needsSynth: true },
+  ]);
 });

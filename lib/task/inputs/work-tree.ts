@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import { join } from "node:path";
+import { shellWord } from "../../contracts/shell-word";
 import { exists } from "../../contracts/existence";
 import { askGit, folderWithGit, git, hasCommit, ignoredAmong } from "../../contracts/git";
 import { lineage } from "../../contracts/upload-format";
@@ -26,6 +27,12 @@ const FILTERS = [
 
 /** File managers leave these in any folder, and no task misses them. */
 const LITTER = /(?:^|\/)(?:\.DS_Store|Thumbs\.db|desktop\.ini)$/;
+
+/** A path without digits and capitals, and so without a hash, a date or a version. */
+const LASTING = /^[a-z./_-]+$/;
+
+/** A folder with more files is the output of a tool, such as `node_modules`. */
+const MOST_NAMED = 20;
 
 const UPDATE = "git submodule update --init --recursive";
 
@@ -60,13 +67,15 @@ export class WorkTree {
   /** A submodule with further commits is somebody's work, like an uncommitted edit. One that lacks the recorded commit was not updated. */
   public gapOf(submodule: string): Gap | undefined {
     const [folder, id] = [join(this.top, submodule), this.submodules.get(submodule) as string];
-    const gap = (problem: string) => ({
+    const gap = (problem: string, fix = UPDATE) => ({
       path: submodule,
       problem: `is a submodule that ${problem}`,
-      fix: UPDATE,
+      fix,
     });
     if (!exists(folder) || fs.readdirSync(folder).every((name) => /^\.(?:git|DS_Store)$/.test(name)))
-      return gap("is not checked out");
+      return exists(join(folder, ".git"))
+        ? gap("has lost its files", `git -C ${shellWord(submodule)} checkout .`)
+        : gap("is not checked out");
     if (!this.isCheckedOut(submodule)) return undefined;
     const isCurrent =
       hasCommit(folder, id) && askGit(folder, ["merge-base", "--is-ancestor", id, "HEAD"]) !== undefined;
@@ -85,7 +94,8 @@ export class WorkTree {
   }
 
   /**
-   * Those of some files that git ignores. A folder that is ignored as a whole stands for its files, whose names change with each build.
+   * Those of some files that git ignores. A folder that is ignored as a whole stands for those of its files whose names may change with
+   * each build, or for all if they are many.
    *
    * @param within the outermost folder that may do so
    */
@@ -93,12 +103,15 @@ export class WorkTree {
     const untracked = (file: string) =>
       lineage(file).filter((path) => path.length >= within.length && !this.tracked.has(path));
     const ignored = new Set(ignoredAmong(this.top, [...new Set(files.flatMap(untracked))]));
-    return files.flatMap((file) => {
-      if (LITTER.test(file)) return [];
-      const outermost = untracked(file)
-        .filter((path) => ignored.has(path))
-        .at(-1);
-      return outermost === undefined ? [] : outermost === file ? file : `${outermost}/`;
+    const byOutermost = Map.groupBy(
+      files.filter((file) => !LITTER.test(file)),
+      (file) => untracked(file).findLast((path) => ignored.has(path)),
+    );
+    return [...byOutermost].flatMap(([outermost, inner]) => {
+      if (outermost === undefined || inner[0] === outermost) return outermost ?? [];
+      const named =
+        inner.length > MOST_NAMED ? [] : inner.filter((file) => LASTING.test(file.slice(outermost.length)));
+      return [`${outermost}/`, ...named];
     });
   }
 }

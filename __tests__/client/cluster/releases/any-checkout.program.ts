@@ -131,6 +131,16 @@ describe("a clone without its submodule", () => {
     expect(await deploy(ci)).toBeUndefined();
   });
 
+  it("is refused if it has lost its files, until the advised command has run", async () => {
+    withTheme(BUILD);
+    for (const name of fs.readdirSync(join(main, "theme")))
+      if (name !== ".git") fs.rmSync(join(main, "theme", name), { recursive: true });
+
+    expect(await deploy(main)).toContain("run: git -C theme checkout .");
+    gitIn(main, "-C", "theme", "checkout", ".");
+    expect(await deploy(main)).toBeUndefined();
+  });
+
   it.each([
     ["is in .dockerignore", { ...BUILD, ".dockerignore": "theme" }],
     ["is not copied", { ...BUILD, Dockerfile: "FROM scratch\nCOPY page /", page: "1" }],
@@ -238,6 +248,13 @@ describe("a git-ignored file that was deployed", () => {
 
     commitFiles(main, { ".dockerignore": "dist\n**/auth.conf\n*.ini" });
     expect(await deploy(clone("later"))).toBeUndefined();
+  });
+
+  it("counts in an ignored folder that has other files, if its name is no hash", async () => {
+    await deploy(commit({ ...BUILD, "dist/main.js": "1" }));
+    fs.rmSync(join(main, "dist/main.js"));
+
+    expect(await deploy(main)).toContain("lacks:\n  ../dist/main.js, for notes-site\n");
   });
 
   it("may be an override of the Compose file", async () => {
