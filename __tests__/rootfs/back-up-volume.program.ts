@@ -182,7 +182,7 @@ describe("a scheduled backup", () => {
   });
 
   it("gives up a repository that does not answer", async () => {
-    box.write(PROGRAM, box.read(PROGRAM).replace(/ANSWER_SEC=\s*\d+/, "ANSWER_SEC=1"));
+    box.write(PROGRAM, box.read(PROGRAM).replace(/RESPONSE_SEC=\s*\d+/, "RESPONSE_SEC=1"));
     box.command("restic", "exec sleep 900");
 
     expect(await backUp()).toMatchObject({

@@ -69,7 +69,8 @@ export function nameOn(cluster: IConstruct, name: string): string {
 
 /** The part of such a name that a limit on its length applies to, so that every environment accepts the names of production. */
 export function ownPart(cluster: IConstruct, name: string): string {
-  return withoutEnvironment(guestOn(cluster) ?? PRODUCTION, name);
+  const guest = guestOn(cluster);
+  return guest === undefined || typeof name !== "string" ? name : withoutEnvironment(guest, name);
 }
 
 /**

@@ -16,7 +16,9 @@ function isToken(value: unknown): boolean {
 
 /** A value in a message. The text of a token would mean nothing to the user. */
 export function shown(value: unknown): string {
-  return Token.isUnresolved(value) ? "a token" : JSON.stringify(value);
+  if (Token.isUnresolved(value)) return "a token";
+  // JSON has no NaN.
+  return typeof value === "number" ? String(value) : JSON.stringify(value);
 }
 
 /**

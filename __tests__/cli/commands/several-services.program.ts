@@ -177,9 +177,9 @@ describe("restart", () => {
     ]);
   });
 
-  it("asks for the status only at the start, after the stop and at the end, all in one session", () => {
+  it("asks for the status only at the start, after the stop and at the end, in one session beside that of its lease", () => {
     expect(run("restart", "db", "--no-deps").asked("status")).toHaveLength(3);
-    expect(readFileSync(join(directory, "calls"), "utf8").match(/\/bin\/api/g)).toHaveLength(1);
+    expect(readFileSync(join(directory, "calls"), "utf8").match(/\/bin\/api/g)).toHaveLength(2);
   });
 
   it("leaves out those that follow with --no-deps", () => {

@@ -20,6 +20,7 @@ let mockDeployed: Declarations;
 jest.mock("../../../cli/deploy/summary/masters", () => ({
   fetchDeclarations: async () => new Map([["home", mockDeployed]]),
   clustersToQuery: () => [],
+  queryAll: () => async () => [],
 }));
 
 let project: TerraformProject;

@@ -23,6 +23,7 @@ const mockDeployed = new Map<string, Declaration>();
 jest.mock("../../../cli/deploy/summary/masters", () => ({
   fetchDeclarations: async () => new Map([["home", mockDeployed]]),
   clustersToQuery: () => [],
+  queryAll: () => async () => [],
 }));
 
 let project: TerraformProject;

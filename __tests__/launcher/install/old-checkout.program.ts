@@ -62,8 +62,8 @@ test("its installer changes nothing, and says why", async () => {
 });
 
 test.each<[string, string[], Record<string, string>?]>([
-  ["install-service", ["web", "20270101000000", "60"]],
-  ["install-service", ["web", "20270101000000", "60"], { MESOS_APPLICATION: "blog 1 web=h2" }],
+  ["start-service", ["web", "20270101000000", "60"]],
+  ["start-service", ["web", "20270101000000", "60"], { MESOS_APPLICATION: "blog 1 web=h2" }],
   ["deploy-job", ["install", "report", "20270101000000"]],
   ["declare-aliases", []],
   ["deploy-image", ["cdktf-mesos.local/web:1", "files"]],
