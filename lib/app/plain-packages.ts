@@ -2,9 +2,9 @@
  * Loads this library, cdktf and its providers without tsx, and from a cache of compiled code. They are plain CommonJS, or plain
  * TypeScript in a clone. tsx still loads all other files. A program must load this file before them: see `preload.ts`.
  */
+import { statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join, sep } from "node:path";
-import { exists } from "../contracts/existence";
 import { cacheModules } from "./cached-modules";
 
 const LIBRARY = `${dirname(__dirname)}${sep}`;
@@ -17,7 +17,10 @@ const cdktf = join(ownRequire.resolve("cdktf"), "../..");
 
 // A project may install cdktn under the name cdktf. Its code still changes, so it is loaded in the usual way.
 const manifest = join(cdktf, "package.json");
-if (exists(manifest) && (ownRequire(manifest) as { name: string }).name === "cdktf")
+if (
+  statSync(manifest, { throwIfNoEntry: false }) &&
+  (ownRequire(manifest) as { name: string }).name === "cdktf"
+)
   cacheModules(dirname(cdktf), "cdktf-mesos-code", moduleName);
 
 function moduleName(file: string): string | undefined {

@@ -41,7 +41,12 @@ function checkType(expected: string): void {
 beforeEach(() => {
   project = mkdtempSync(join(tmpdir(), "core-imports-"));
   for (const name of MODULES) install(name, name.includes("null") ? 'require("cdktf").origin' : undefined);
-  for (const name of ["private/core-packages", "contracts/attempt", "contracts/text-file"]) {
+  for (const name of [
+    "private/core-packages",
+    "contracts/attempt",
+    "contracts/existence",
+    "contracts/text-file",
+  ]) {
     const source = readFileSync(join(__dirname, `../../../lib/${name}.ts`), "utf8");
     write(`${LIB}/${name}.js`, transformSync(source, { loader: "ts", format: "cjs" }).code);
   }
