@@ -10,7 +10,7 @@ import { readableText } from "./images";
 import type { ComposeService } from "./service";
 
 /** An IPv4 network or address. */
-interface Network {
+interface ListedNetwork {
   readonly address: string;
   /** Absent for a single address. */
   readonly prefix?: number;
@@ -54,7 +54,7 @@ export function reportDockerAddresses(
 
 /** A list of networks that lacks the cluster's. */
 function networkProblem({ text, isTrust }: Setting, subnets: string, taskRange: string): string | undefined {
-  const [tasks] = networksIn(taskRange) as [Required<Network>];
+  const [tasks] = networksIn(taskRange) as [Required<ListedNetwork>];
   const listed = networksIn(text).filter(({ prefix }) => isTrust || prefix !== undefined);
   if (listed.length === 0 || within(listed.filter(({ prefix = 32 }) => prefix <= tasks.prefix))(tasks))
     return undefined;
@@ -116,13 +116,13 @@ function subnetsOf({ networks = {} }: Project): string {
   return JSON.stringify(virtual.map(({ ipam }) => ipam));
 }
 
-function networksIn(text: string): Network[] {
+function networksIn(text: string): ListedNetwork[] {
   return [...text.matchAll(NETWORK)].flatMap(([, address = "", prefix]) =>
     isIPv4(address) ? { address, prefix: prefix === undefined ? undefined : Number(prefix) } : [],
   );
 }
 
-function within(networks: readonly Network[]): (one: Network) => boolean {
+function within(networks: readonly ListedNetwork[]): (one: ListedNetwork) => boolean {
   const list = new BlockList();
   for (const { address, prefix = 32 } of networks) list.addSubnet(address, prefix);
   return ({ address }) => list.check(address);
