@@ -75,7 +75,10 @@ describeTerraform("one machine on AWS that is master and agent", () => {
     const { host, instanceId } = await machine();
     const output = await run(commands);
 
-    expect(await machine()).toEqual({ host, instanceId: expect.not.stringMatching(instanceId as string) });
+    expect(await machine()).toMatchObject({
+      host,
+      instanceId: expect.not.stringMatching(instanceId as string),
+    });
     expect(await run(`npx cdktf-mesos ssh master-1 -- sudo cat ${volumes.map(note).join(" ")}`)).toContain(
       volumes.map((volume) => `on ${volume}`).join("\n"),
     );

@@ -106,10 +106,7 @@ export async function deployStacks(
   const planner = new StackPlanner(session, choice, options);
   const early = planEarly(planner, known, signal);
   const deployPlan = async (runner: StackRunner, planned: DeployPlan): Promise<void> => {
-    if (planned.plan === undefined) {
-      if (planned.origin?.refusal !== undefined) throw new Error(planned.origin.refusal);
-      return deployUnchanged(planned, options, signal);
-    }
+    if (planned.plan === undefined) return deployUnchanged(planned, options, signal);
     const actions: PlanActions = {
       approve: async (part) => {
         await showPlan(part, options, planner.moves.queryOnce);
@@ -193,6 +190,7 @@ async function deployUnchanged(
   options: DeployOptions,
   signal: AbortSignal,
 ): Promise<void> {
+  if (planned.origin?.refusal !== undefined) throw new Error(planned.origin.refusal);
   await showPlan(planned, options);
   const missed = planned.followers?.filter(({ services }) => services.length > 0) ?? [];
   if (planned.leftovers?.length) await confirm("Remove these services?", options, signal);

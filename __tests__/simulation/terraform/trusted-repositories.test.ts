@@ -10,7 +10,7 @@ afterEach(() => jest.restoreAllMocks());
 
 it("the home of a rehearsal has the repositories that the user's git trusts, and none of its other settings", () => {
   const [own, home] = [join(directory, "own"), join(directory, "rehearsal")];
-  const settings = '[safe]\ndirectory = "/work/my notes"\ndirectory = /b\n[credential]\nhelper = store\n';
+  const settings = '[safe]\ndirectory = "/srv/my notes"\ndirectory = /b\n[credential]\nhelper = store\n';
   writeFiles(own, { ".gitconfig": settings, key: "", "key.pub": "" });
   jest.replaceProperty(process, "env", { PATH: process.env.PATH, HOME: own });
 
@@ -18,6 +18,6 @@ it("the home of a rehearsal has the repositories that the user's git trusts, and
 
   const env = { PATH: process.env.PATH, HOME: home };
   expect(execFileSync("git", ["config", "--global", "--list"], { env, encoding: "utf8" })).toBe(
-    "safe.directory=/work/my notes\nsafe.directory=/b\n",
+    "safe.directory=/srv/my notes\nsafe.directory=/b\n",
   );
 });
