@@ -60,19 +60,7 @@ async function rollback(name: string | undefined, { to }: { to?: string }): Prom
   const isImage =
     name === undefined || folders.some((one) => one.name === name) || pins.some(({ tag }) => tag === name);
   const members = isImage ? [] : await deployedMembers(deployed, name);
-  const all = [...folders, ...tagImages(pins)];
-  const atCommit = await tasksAt(deployed, to, all);
-  // Otherwise the error would ask for an image.
-  if (
-    to !== undefined &&
-    name === undefined &&
-    !atCommit &&
-    all.length > 1 &&
-    all.every((one) => versionsNamed(one, to).length === 0)
-  )
-    throw new Error(
-      `--to must be a commit that releases lists, or a version that images lists, got ${JSON.stringify(to)}`,
-    );
+  const atCommit = await tasksAt(deployed, to, [...folders, ...tagImages(pins)], name);
   const built = folders.filter(({ users }) => users.some((user) => atCommit?.has(user.name)));
   const named = () =>
     name !== undefined && members.length > 0
@@ -101,15 +89,24 @@ async function rollback(name: string | undefined, { to }: { to?: string }): Prom
     print("This holds until you deploy a change of the folder or of these tasks, or replace a master.");
 }
 
-/** The services and jobs as a commit has deployed them; undefined unless `--to` names a commit. */
+/**
+ * The services and jobs as a commit has deployed them; undefined unless `--to` names a commit.
+ *
+ * @throws Error if it names no version either, and a later error would only ask for an image
+ */
 async function tasksAt(
   deployed: DeployedCluster,
   to: string | undefined,
   images: readonly FolderImage[],
+  name: string | undefined,
 ): Promise<Map<string, LiveTask> | undefined> {
   if (to === undefined || images.some((one) => versionsNamed(one, to).length > 0)) return undefined;
   const tasks = tasksAtCommit(await fetchHistory(deployed), to);
-  return tasks.size === 0 ? undefined : tasks;
+  if (tasks.size > 0) return tasks;
+  if (name !== undefined || images.length <= 1) return undefined;
+  throw new Error(
+    `--to must be a commit that releases lists, or a version that images lists, got ${JSON.stringify(to)}`,
+  );
 }
 
 /** @param members the users that count; by default all */

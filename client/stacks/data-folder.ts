@@ -7,7 +7,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { exists } from "../../lib/contracts/existence";
+import { exists, namesIn } from "../../lib/contracts/existence";
 import { sha256 } from "../../lib/contracts/hash";
 import { textOrEmpty } from "../../lib/contracts/text-file";
 import { type Backend, backendOf } from "./backend";
@@ -48,8 +48,7 @@ export function selectedWorkspace(folder: string, env = process.env): string | u
 
 /** Whether `terraform init` has run for a stack. */
 export function isInitialized(folder: string): boolean {
-  const data = dataFolder(folder);
-  return exists(data) && fs.readdirSync(data).some((name) => name !== OURS);
+  return namesIn(dataFolder(folder)).some((name) => name !== OURS);
 }
 
 /** The backend for which `init` has run with a data folder, without the options that are not set. */

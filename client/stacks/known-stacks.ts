@@ -114,7 +114,7 @@ export function setAside(folder: string): void {
 /** Removes the record and the folder of a stack. A folder with the states of workspaces, or with an unsaved one, keeps these. */
 export function forgetStack(project: string, name: string): void {
   const folder = stackFolder(project, name);
-  const hasState = exists(folder) && fs.readdirSync(folder).some((entry) => entry.includes(".tfstate"));
+  const hasState = namesIn(folder).some((entry) => entry.includes(".tfstate"));
   const removed = hasState ? [STACK_FILE, SET_ASIDE].map((file) => path.join(folder, file)) : [folder];
   for (const one of [...removed, recordFile(project, name)]) fs.rmSync(one, { recursive: true, force: true });
 }

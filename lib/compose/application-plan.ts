@@ -5,7 +5,7 @@ import { HostCluster } from "../cluster/hosts/host-cluster";
 import { TaskRegistry } from "../deployment/task-registry";
 import { Volumes } from "../task/volumes/volumes";
 import { MesosCluster } from "../cluster/aws/mesos-cluster";
-import { WeaveNetwork } from "../network/weave-network";
+import { WeaveNetwork, DEFAULT_IP_RANGE } from "../network/weave-network";
 import { originalProject } from "../task/images/image-plan";
 import { otherKeyFiles } from "../ssh/host-logins";
 import { Protection } from "../task/properties/protection-options";
@@ -208,5 +208,5 @@ function fromCluster({
 /** A network of the user's own is beside its cluster. An imported cluster has none, and probably the default range. */
 function taskRangeOf(cluster: Construct): string {
   const near = [cluster, TerraformStack.of(cluster)].flatMap(({ node }) => node.findAll());
-  return near.find((one) => one instanceof WeaveNetwork)?.ipRange ?? "10.32.0.0/12";
+  return near.find((one) => one instanceof WeaveNetwork)?.ipRange ?? DEFAULT_IP_RANGE;
 }

@@ -1,5 +1,6 @@
 /** Tells a missing file from one that cannot be read. Node's `existsSync` takes both for missing. */
 import { accessSync, lstatSync, readdirSync } from "node:fs";
+import { succeeds } from "./attempt";
 
 /** The codes with which the system says that a path has no file, or cannot have one. */
 const MISSING = ["ENOTDIR", "ENAMETOOLONG", "ERR_INVALID_ARG_VALUE"];
@@ -18,12 +19,7 @@ export function exists(path: string): boolean {
 
 /** For a path that a state or a record has from another checkout. It may lie in a colleague's home, and then ours takes its place. */
 export function canReach(path: string): boolean {
-  try {
-    accessSync(path);
-    return true;
-  } catch {
-    return false;
-  }
+  return succeeds(() => accessSync(path));
 }
 
 /**

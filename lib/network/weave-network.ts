@@ -6,6 +6,9 @@ import { Cidr, cidrsOverlap, parseNetwork } from "../contracts/ipv4";
 import { checkedProps } from "../private/checked-props";
 import { invalid, shown, validateWholeNumber } from "../private/value-checks";
 
+/** The network of tasks, unless the program sets `ipRange`. */
+export const DEFAULT_IP_RANGE = "10.32.0.0/12";
+
 /** Largest packet of Weave that fits into the 9001 bytes of a VPC. */
 const VPC_MTU = 8916;
 
@@ -50,7 +53,7 @@ export class WeaveNetwork extends Construct {
   constructor(scope: Construct, id: string, props: WeaveNetworkProps = {}) {
     super(scope, id);
     props = checkedProps(this, "WeaveNetworkProps", props);
-    this.ipRange = props.ipRange ?? "10.32.0.0/12";
+    this.ipRange = props.ipRange ?? DEFAULT_IP_RANGE;
     this.#givenMtu = props.mtu;
     this.encrypted = props.encrypted ?? true;
     validateRange(this, this.ipRange);

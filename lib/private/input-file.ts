@@ -24,9 +24,12 @@ export function readInput(file: string, mostKib: number): Buffer {
 function contentOf(file: string, mostKib: number): Buffer | string {
   try {
     const stats = statSync(file);
-    const id = `${stats.dev} ${stats.ino} ${stats.birthtimeMs}`;
-    if (stats.isFIFO() && !pipes.has(id)) pipes.set(id, fromPipe(file, mostKib));
-    if (stats.isFIFO()) return pipes.get(id) as Buffer | string;
+    if (stats.isFIFO()) {
+      const id = `${stats.dev} ${stats.ino} ${stats.birthtimeMs}`;
+      const content = pipes.get(id) ?? fromPipe(file, mostKib);
+      pipes.set(id, content);
+      return content;
+    }
     if (!stats.isFile()) return "must be a file, got a folder or a device";
     if (stats.size > mostKib * 1024) return `must have at most ${mostKib} KiB, got ${stats.size} bytes`;
     return readFileSync(file);

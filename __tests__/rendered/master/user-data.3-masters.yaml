@@ -128,7 +128,7 @@
   {
    "path": "/etc/cdktf-mesos/node.env",
    "permissions": "0644",
-   "content": "CLUSTER_NAME=\"demo\"\nMASTERS=\"10.0.0.4 10.0.0.20 10.0.0.5\"\nMASTER_ID=\"3\"\nMESOS_QUORUM=\"2\"\nNODE_GENERATION=\"fd259b81254a\"\nNODE_ROLE=\"master\"\nWEAVE_ENCRYPTED=\"true\"\nWEAVE_MTU=\"8916\"\nWEAVE_RANGE=\"10.32.0.0/12\"\n"
+   "content": "CLUSTER_NAME=\"demo\"\nMASTERS=\"10.0.0.4 10.0.0.20 10.0.0.5\"\nMASTER_ID=\"3\"\nMESOS_QUORUM=\"2\"\nNODE_GENERATION=\"3ff0725b0e78\"\nNODE_ROLE=\"master\"\nWEAVE_ENCRYPTED=\"true\"\nWEAVE_MTU=\"8916\"\nWEAVE_RANGE=\"10.32.0.0/12\"\n"
   }
  ],
  "runcmd": [

@@ -128,7 +128,7 @@
   {
    "path": "/etc/cdktf-mesos/node.env",
    "permissions": "0644",
-   "content": "CLUSTER_NAME=\"demo\"\nMASTERS=\"10.0.0.4\"\nMASTER_ID=\"1\"\nMESOS_QUORUM=\"1\"\nNODE_GENERATION=\"4b8999d29948\"\nNODE_ROLE=\"master\"\nWEAVE_ENCRYPTED=\"true\"\nWEAVE_MTU=\"8916\"\nWEAVE_RANGE=\"10.32.0.0/12\"\n"
+   "content": "CLUSTER_NAME=\"demo\"\nMASTERS=\"10.0.0.4\"\nMASTER_ID=\"1\"\nMESOS_QUORUM=\"1\"\nNODE_GENERATION=\"95cd83fba1a0\"\nNODE_ROLE=\"master\"\nWEAVE_ENCRYPTED=\"true\"\nWEAVE_MTU=\"8916\"\nWEAVE_RANGE=\"10.32.0.0/12\"\n"
   }
  ],
  "runcmd": [

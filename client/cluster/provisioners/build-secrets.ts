@@ -14,9 +14,8 @@ export class BuildSecrets {
 
   /** @param files folder of the build */
   constructor(private readonly files: string) {
-    const read = (name: string) => textOrEmpty(`${files}/${name}`);
     this.listed = readJson<ListedSecret[]>(`${files}/${SECRETS_LIST}`) ?? [];
-    const text = this.listed.map((_, index) => read(secretFile(index))).join("\n");
+    const text = this.listed.map((_, index) => textOrEmpty(`${files}/${secretFile(index)}`)).join("\n");
     const lines = text.split(/[\r\n]/).map((line) => line.trim());
     this.hidden = [
       ...new Set([

@@ -7,8 +7,8 @@
  */
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { textOrEmpty } from "../../../lib/contracts/text-file";
 import { attempt } from "../../../lib/contracts/attempt";
-import { exists } from "../../../lib/contracts/existence";
 import { writeWhole } from "../../system/write-whole";
 import type { Copy, Local } from "./rules";
 
@@ -63,7 +63,7 @@ export class StateNotes {
 
   /** The text of the state, or of a file beside it; empty if that is missing. */
   public textOf(ending: string): string {
-    return exists(this.file + ending) ? fs.readFileSync(this.file + ending, "utf8") : "";
+    return textOrEmpty(this.file + ending);
   }
 }
 

@@ -7,10 +7,12 @@ interface State {
 
 /** Whether a local state has resources in AWS. A missing or broken file counts as empty, because Terraform reports the problem. */
 export function hasAwsResources(stateFile: string | undefined): boolean {
-  const state = stateFile === undefined ? undefined : attempt(() => readJson<State>(stateFile));
+  if (stateFile === undefined) return false;
   return (
     attempt(() =>
-      state?.resources?.some(({ mode, type }) => mode === "managed" && type.startsWith("aws_")),
+      readJson<State>(stateFile)?.resources?.some(
+        ({ mode, type }) => mode === "managed" && type.startsWith("aws_"),
+      ),
     ) ?? false
   );
 }

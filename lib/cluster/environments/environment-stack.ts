@@ -1,8 +1,7 @@
-import { readdirSync } from "node:fs";
 import { join, relative } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { App, DefaultTokenResolver, StringConcat, TerraformStack, Tokenization } from "cdktf";
-import { exists } from "../../contracts/existence";
+import { namesIn } from "../../contracts/existence";
 import { ValidationError } from "../../errors";
 import { stackOverride } from "../../private/stack-overrides";
 import { RehearsedStack } from "../imported/rehearsed-stack";
@@ -74,10 +73,10 @@ export function stateSettings(stack: TerraformStack): Settings {
 /** After a synth, cdktf deletes the folders of all other stacks. The local states of workspaces are in them. */
 function lostStates(stack: TerraformStack): string[] {
   const stacks = join(App.of(stack).outdir, "stacks");
-  const others = exists(stacks) ? readdirSync(stacks).filter((name) => name !== stack.node.id) : [];
+  const others = namesIn(stacks).filter((name) => name !== stack.node.id);
   return others
     .map((name) => join(stacks, name, "terraform.tfstate.d"))
-    .filter((folder) => exists(folder) && readdirSync(folder).length > 0)
+    .filter((folder) => namesIn(folder).length > 0)
     .map(
       (folder) =>
         `cdktf would delete the states of the workspaces in ${relative(".", folder)}; ` +

@@ -81,8 +81,8 @@ export class SourceCheck {
 
 /** One line for each kind of problem. */
 function gapTexts(top: string, gaps: readonly Gap[]): string[] {
-  return [...new Set(gaps.map(({ problem }) => problem))].map((problem) => {
-    const [{ path, fix }, ...others] = gaps.filter((one) => one.problem === problem) as [Gap, ...Gap[]];
+  return [...Map.groupBy(gaps, ({ problem }) => problem)].map(([problem, same]) => {
+    const [{ path, fix }, ...others] = same as [Gap, ...Gap[]];
     const more =
       others.length === 0 ? "" : `, like ${others.length === 1 ? others[0]?.path : `${others.length} more`}`;
     return `${path} ${problem}${more}; in ${top}, run: ${fix}`;

@@ -11,7 +11,7 @@ const LOOK_SEC = 30;
 
 const WHY = "AWS has rotated its secret";
 
-/** A try to start a replica that the view does not show yet. */
+/** An attempt to start a replica that the view does not show yet. */
 interface Start {
   readonly submitted?: { readonly framework: string };
 }
@@ -24,7 +24,7 @@ export class Rotations {
   private readonly problems = new Map<string, string>();
   /** The frameworks of the tasks that have an old value. */
   private outdated = new Set<string>();
-  /** The tries that may have read an old value, with their replicas. One can wait a long time for its turn and an offer. */
+  /** The start attempts that may have read an old value, with their replicas. One can be queued for long, or wait for an offer. */
   private readonly outdatedStarts = new Map<Start, string>();
   /** By service: when one of its tasks was last chosen to end. Times are by `Clock.elapsed`. */
   private readonly chosenAt = new Map<string, number>();
