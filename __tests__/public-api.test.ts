@@ -135,6 +135,7 @@ describe("the public API", () => {
       "ProtectionOptions",
       "ProcessOptions",
       "TaskAutoscaling",
+      "TaskCanary",
       "PortProtocol",
       "PublishedPort",
       "TaskFile",

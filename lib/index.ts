@@ -34,6 +34,7 @@ export { NameOptions } from "./task/properties/name-options";
 export { ClusterAccess, Protection, ProtectionOptions } from "./task/properties/protection-options";
 export { ProcessOptions } from "./task/properties/process-options";
 export { TaskAutoscaling } from "./task/properties/task-autoscaling";
+export { TaskCanary } from "./task/properties/task-canary";
 export { PortProtocol, PublishedPort } from "./task/properties/published-port";
 export { TaskFile, TaskFileOptions } from "./task/properties/task-file";
 export { MesosTask } from "./workloads/mesos-task";

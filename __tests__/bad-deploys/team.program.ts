@@ -8,6 +8,16 @@ it("breaks no rule in 60 commands of two people", async () => {
   expect(describeFindings(2, findings)).toBe("");
   // A model that made every command fail would find nothing either.
   expect(results).toEqual(
-    expect.arrayContaining(["deploy 0", "deploy 1", "scale 0", "stop 0", "start 0", "backup 0", "restore 0"]),
+    expect.arrayContaining([
+      "deploy 0",
+      "deploy 1",
+      "scale 0",
+      "stop 0",
+      "start 0",
+      "backup 0",
+      "restore 0",
+      "canary passed",
+      "canary failed",
+    ]),
   );
 });

@@ -1451,6 +1451,17 @@ export const NUMBERS: Places<number> = {
       },
     ]),
   ),
+  ...Object.fromEntries(
+    Object.entries({ percent: 17, durationSec: 77, timeLimitSec: 777 }).map(([name, like]) => [
+      `TaskCanary.${name}`,
+      {
+        like: [like],
+        put: (stack: Parameters<typeof task>[0], value: number) =>
+          task(stack, { routes: [{ port: 80 }], canary: { [name]: value } }),
+        named: `canary.${name}`,
+      },
+    ]),
+  ),
   "MesosTaskProps.replicas": { like: [7], put: (stack, replicas) => task(stack, { replicas }) },
   "MesosTaskProps.startTimeoutSec": {
     like: [77],

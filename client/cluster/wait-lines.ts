@@ -7,6 +7,7 @@ export const REPLICA_PHASES: Readonly<Partial<Record<ReplicaState, string>>> = {
   starting: "starting",
   staging: "pulling the image",
   unhealthy: "waiting for the health check",
+  canary: "starting the canary",
   replacing: "stopping the old version",
   unknown: "waiting for a leading master",
 };

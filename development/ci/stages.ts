@@ -21,6 +21,7 @@ const THOROUGH = [
   "hostile/tokens.program.ts",
   "launcher/jobs/calendar.program.ts",
   "launcher/simulation/application-update.program.ts",
+  "launcher/simulation/canary.program.ts",
   "launcher/simulation/crashing-update.program.ts",
   "launcher/simulation/outages.program.ts",
   "launcher/simulation/planted-faults.program.ts",

@@ -7,6 +7,7 @@ export interface TaskSpec extends TaskVersion {
   /** Of a service. With `autoscaling`, it is the maximum. */
   readonly replicas?: number;
   readonly autoscaling?: LoadPolicy;
+  readonly canary?: CanaryPolicy;
   readonly routing?: Routing;
 }
 
@@ -105,6 +106,13 @@ export interface LoadPolicy {
   /** For how long the load must be high or low before the number changes. */
   readonly upSec: number;
   readonly downSec: number;
+}
+
+/** The `canary` of a service, with its defaults. */
+export interface CanaryPolicy {
+  readonly percent: number;
+  readonly durationSec: number;
+  readonly timeLimitSec: number;
 }
 
 /** The ports to which the routers send a task's requests. Each list is sorted. */
@@ -209,7 +217,13 @@ export interface RouteSpec {
 
 /** The part of a spec whose change restarts its tasks. */
 export function versionOf(spec: TaskSpec): TaskVersion {
-  const version: TaskSpec = { ...spec, replicas: undefined, autoscaling: undefined, routing: undefined };
+  const version: TaskSpec = {
+    ...spec,
+    replicas: undefined,
+    autoscaling: undefined,
+    canary: undefined,
+    routing: undefined,
+  };
   return version;
 }
 

@@ -11,6 +11,7 @@ export interface Replica {
   /** Only web has these two. */
   readonly release?: number;
   readonly version?: number;
+  readonly isFlaky?: boolean;
 }
 
 export interface Visitor {

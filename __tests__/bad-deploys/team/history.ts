@@ -53,6 +53,8 @@ export class Knowledge {
   public backedUp?: ReadonlySet<string>;
   /** The records that no backup has. */
   public readonly unsaved = new Set<string>();
+  /** Whether a good version of web has served at the last rest, and only canaries can have replaced it since. */
+  public isGuarded = false;
   /** Whether nothing is left to happen by itself. */
   public isAtRest = true;
   private lastGood = FIRST;
@@ -72,6 +74,8 @@ export class Knowledge {
     const [kind] = words;
     const named = (["web", "store"] as const).filter((one) => words.some((word) => word.endsWith(one)));
     this.isAtRest = false;
+    // A canary needs an old version that serves, and `rollback` has none.
+    if (["stop", "destroy", "rollback"].includes(`${kind}`)) this.isGuarded = false;
     if (kind === "stop") for (const service of named) this.mayBeStopped.add(service);
     if (["start", "restart", "deploy", "destroy", "scale"].includes(`${kind}`)) this.stopped.clear();
     if (kind === "deploy") this.programs.push(sources);
@@ -91,7 +95,7 @@ export class Knowledge {
     if (kind === "destroy") this.mayBeStopped.clear();
     if (kind !== "deploy" || !isWhole(run)) return;
     this.programs = [run.sources];
-    if (!run.sources.crash) this.lastGood = run.sources;
+    if (!isBad(run.sources)) this.lastGood = run.sources;
     for (const service of this.mayBeStopped)
       if (!said(" is stopped").includes(service)) this.mayBeStopped.delete(service);
   }
@@ -112,13 +116,21 @@ export class Knowledge {
         return { ...sources, isPrivate: !sources.isPrivate };
       case "crash":
         return { ...sources, release, version: release, crash: dice?.isInCode ? "code" : "variable" };
+      case "canary":
+        return { ...sources, hasCanary: sources.isFlaky || !sources.hasCanary };
+      case "flaky":
+        return { ...sources, release, hasCanary: true, isFlaky: true };
       case "correction":
-        return sources.crash ? { ...sources, release, version: release, crash: undefined } : sources;
+        return isBad(sources)
+          ? { ...sources, release, version: release, crash: undefined, isFlaky: undefined }
+          : sources;
       case "revert":
-        return sources.crash ? this.lastGood : sources;
+        return isBad(sources) ? this.lastGood : sources;
     }
   }
 }
+
+const isBad = ({ crash, isFlaky }: Sources): boolean => crash !== undefined || isFlaky === true;
 
 /** Whether a deploy starts all services. */
 export const isWhole = ({ words }: Run): boolean =>

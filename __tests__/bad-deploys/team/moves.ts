@@ -3,7 +3,17 @@ import type { Random } from "../../launcher/simulation/world/random";
 import type { Mishap } from "./ground";
 import { type Environment, ENVIRONMENTS, nameIn, PASSWORDS, PEOPLE, type Person, SERVICES } from "./project";
 
-export type Edit = "code" | "setting" | "port" | "password" | "networks" | "crash" | "correction" | "revert";
+export type Edit =
+  | "code"
+  | "setting"
+  | "port"
+  | "password"
+  | "networks"
+  | "crash"
+  | "canary"
+  | "flaky"
+  | "correction"
+  | "revert";
 
 /** So many seconds after a command has printed so many lines. */
 export interface Moment {
@@ -41,6 +51,8 @@ export interface Mix {
   readonly destroys: number;
   /** The chance that a deploy or a destroy is a job that gets cancelled, beyond its usual mishaps. */
   readonly cancels?: number;
+  /** The chance that a deploy turns the canary on or off, and that it brings a version with errors. It needs steady visitors. */
+  readonly canaries?: number;
   /** The chance that a version which crashes gets the default time to start. */
   readonly defaultTimeoutChance: number;
   /** The longest time for which the container of `run` stays. */
@@ -164,8 +176,10 @@ export class Moves {
       random.chance(chances[one]),
     );
     const mended: Edit[] = random.chance(0.8) ? [random.chance(0.7) ? "correction" : "revert"] : [];
+    const { canaries } = this.mix;
+    const ofCanaries = (["canary", "flaky"] as const).filter(() => canaries && random.chance(canaries));
     return {
-      edits: [...mended, ...edits],
+      edits: [...mended, ...edits, ...ofCanaries],
       dice: { password: random.pick([undefined, undefined, ...PASSWORDS]), isInCode: random.chance(0.6) },
       hasDefaultTimeout: random.chance(this.mix.defaultTimeoutChance),
     };

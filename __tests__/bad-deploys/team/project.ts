@@ -29,6 +29,9 @@ export interface Sources {
   readonly isPrivate?: boolean;
   /** The place of a mistake with which web crashes. */
   readonly crash?: "code" | "variable";
+  /** Whether web has a canary, and whether it fails one request in five, which no health check notices. */
+  readonly hasCanary?: boolean;
+  readonly isFlaky?: boolean;
   /** Whether a version that crashes keeps the default of `startTimeoutSec`. */
   readonly hasDefaultTimeout?: boolean;
 }
@@ -68,7 +71,7 @@ const machines = new HostCluster(production, "Mesos", {
 const environment = new Environment(production, "Environment", { names: ["staging", "pr-*"] });
 const { stack, name } = environment;
 const folder = process.env.SOURCES + "/" + name;
-const { route, password, startTimeoutSec } = JSON.parse(readFileSync(folder + "/props.json", "utf8"));
+const { route, password, startTimeoutSec, canary } = JSON.parse(readFileSync(folder + "/props.json", "utf8"));
 if (password) {
   const variable = new TerraformVariable(stack, password, { type: "string", sensitive: true });
   variable.addOverride("ephemeral", true);
@@ -78,7 +81,7 @@ const routes = [{ ...route, certificate: RouteCertificate.none() }];
 const small = { memoryMiB: 64, cpus: 0.1 };
 new ComposeApplication(stack, "Shop", {
   cluster: environment.use(machines), applicationName: "shop", files: [folder],
-  services: { web: { ...small, routes, startTimeoutSec }, store: small },
+  services: { web: { ...small, routes, startTimeoutSec, canary }, store: small },
 });
 app.synth();
 `;
@@ -97,7 +100,8 @@ export function createSources(root: string, busybox: Buffer): void {
 }
 
 export function writeSources(root: string, person: Person, environment: Environment, sources: Sources): void {
-  const { release, version, port, password, isPrivate, crash, hasDefaultTimeout } = sources;
+  const { release, version, port, password, isPrivate, crash, hasDefaultTimeout, hasCanary, isFlaky } =
+    sources;
   const write = (file: string, text: string) => fs.writeFileSync(join(root, person, environment, file), text);
   const mark = `${basename(root)} ${environment}`;
   const common = (own: number) => ({
@@ -110,6 +114,7 @@ export function writeSources(root: string, person: Person, environment: Environm
     RELEASE: release,
     PORT: port,
     ...(crash === "variable" && { CRASH: "yes" }),
+    ...(isFlaky && { FLAKY: "yes" }),
   };
   const services = {
     web: { ...common(port), build: "web", command: "/app/serve", environment: variables },
@@ -123,7 +128,10 @@ export function writeSources(root: string, person: Person, environment: Environm
   const route = { host: hostOf(environment), port, cidrs: isPrivate ? [OFFICE] : undefined };
   const startTimeoutSec = crash && !hasDefaultTimeout ? 10 : undefined;
   write("compose.yaml", stringify({ services, volumes: { data: {} } }));
-  write("props.json", JSON.stringify({ route, password, startTimeoutSec }));
+  write(
+    "props.json",
+    JSON.stringify({ route, password, startTimeoutSec, canary: hasCanary ? {} : undefined }),
+  );
   write("web/app/version", `${version} ${crash === "code"}\n`);
 }
 

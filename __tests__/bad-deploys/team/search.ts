@@ -1,10 +1,10 @@
-/** Plays the rounds of a seed, and checks five rules after each command. */
+/** Plays the rounds of a seed, and checks six rules after each command. */
 import { join } from "node:path";
 import { Random } from "../../launcher/simulation/world/random";
 import { adviceOf, endOfWait, isAdvising } from "./advice";
 import { claimsOf } from "./claims";
 import type { Ground, Visitor } from "./ground";
-import { isWhole, Knowledge, type Picture, type Run, serving } from "./history";
+import { isWhole, Knowledge, outputOf, type Picture, type Run, serving } from "./history";
 import { type Mix, type Moment, type Move, Moves, REPOSITORY, type Round } from "./moves";
 import {
   type Environment,
@@ -20,6 +20,7 @@ export const RULES = {
   truth: "what a command has printed is true",
   writes: "no acknowledged write is lost without consent",
   guards: "nothing is more open than in the program that serves",
+  canary: "a canary lets a good version pass, and none with errors replace a good one",
   others: "no other environment changes",
   advice: "the printed advice ends in a healthy cluster",
 };
@@ -138,6 +139,7 @@ export class Search {
 
     if (runs.some(({ hasSuffered }) => hasSuffered)) await this.wait(this.pace.settleSec, () => false);
     for (const run of runs) await this.requireTruth(run, before);
+    for (const run of runs) this.requireFairCanary(run);
     for (const run of runs) this.conclude(run, run === runs[0] ? records : new Set());
     for (const environment of ENVIRONMENTS) {
       await this.requireGuards(environment);
@@ -309,6 +311,22 @@ export class Search {
     }
   }
 
+  private requireFairCanary(run: Run): void {
+    const outcome = /web: its canary has (passed|failed)/.exec(outputOf(run))?.[1];
+    if (outcome !== undefined) this.results.push(`canary ${outcome}`);
+    if (run.words[0] === "deploy" && run.isAlone && outcome === "failed" && !run.sources.isFlaky)
+      this.report("canary", `the good release ${run.sources.release} has failed its canary`);
+  }
+
+  private requireGoodVersion(environment: Environment, picture: Picture): void {
+    const known = this.known[environment];
+    const web = serving(picture, environment, "web");
+    const isGood = web.length > 0 && web.every(({ isFlaky }) => !isFlaky);
+    if (known.isGuarded && web.some(({ isFlaky }) => isFlaky))
+      this.report("canary", `a release with errors has replaced the good one in ${environment}`);
+    known.isGuarded = isGood;
+  }
+
   private isSince(record: string, picture: Picture): boolean {
     return Number(record.replace(/\D/g, "")) > picture.records;
   }
@@ -417,6 +435,7 @@ export class Search {
       const isUpdating = new Set(web.map(({ release, version }) => `${release} ${version}`)).size > 1;
       return at - since >= pace.restSec && !isUpdating && !now.includes('"serves":false');
     });
+    if (known.isAtRest) this.requireGoodVersion(environment, this.look());
     this.requireRecords(environment);
   }
 

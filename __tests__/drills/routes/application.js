@@ -33,6 +33,7 @@ const server = http.createServer((request, response) => {
   const { url, headers } = request;
   if (VERSION === "bad") return void response.writeHead(500).end("bad");
   if (url === "/health") return void response.end("healthy");
+  if (VERSION === "flaky" && Math.random() < 0.2) return void response.writeHead(500).end("flaky");
   if (url.startsWith("/fail")) return void response.writeHead(500).end("failed");
   if (url === "/rows") return addRow(response);
   const answer = () =>

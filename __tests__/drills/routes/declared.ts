@@ -2,11 +2,12 @@ import type { HostAddresses } from "../hosts/host-stack";
 
 /** `context.labRoutes` in the cdktf.json of the lab's copy of the project. */
 export interface Declared extends HostAddresses {
-  /** Version of the task `notes`. The version `bad` never becomes healthy. */
+  /** Version of the task `notes`. The version `bad` never becomes healthy, and `flaky` fails one request in five. */
   readonly version: string;
   readonly replicas: number;
   readonly port: number;
   readonly stopsFirst?: boolean;
+  readonly hasCanary?: boolean;
   /** Whether `notes` also has a second name, a redirect and a path with a password. */
   readonly moreRoutes?: boolean;
   /** With a version, there is also a gRPC server `echo`. */

@@ -57,6 +57,7 @@ function main(): void {
     links,
     routes: [{ ...route, rateLimits: [LOGIN_LIMIT] }, ...(moreRoutes ? more : [])],
     updateStrategy: stopsFirst ? UpdateStrategy.STOP_FIRST : undefined,
+    canary: declared.hasCanary ? {} : undefined,
     startTimeoutSec: version === "bad" ? 30 : undefined,
   });
   new MesosTask(cluster, "Wiki", {

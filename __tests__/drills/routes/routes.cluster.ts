@@ -7,6 +7,7 @@ import { changedSince, footprints } from "../hosts/footprint";
 import { buildImages } from "../images/image-layout";
 import { bash, mustSucceed, runScript } from "../lab-cluster";
 import { POSTGRES } from "../volumes/declared";
+import { CANARY_DRILLS } from "./canary";
 import { NAMES, NOTES, SHARED_ADDRESS } from "./declared";
 import { ROUTE_EVENTS, type RouteEvent } from "./events";
 import { GRPC_DRILL } from "./grpc";
@@ -48,6 +49,7 @@ describeCluster(
       "a visitor over IPv6 is served, logged, limited and blocked, and no task restarts",
       serveIpv6,
     );
+    drill.each(CANARY_DRILLS);
     drill.each(ROUTE_EVENTS.map(underLoad));
     drill(
       "route-requests",

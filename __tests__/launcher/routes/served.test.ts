@@ -1,5 +1,5 @@
 import { viewOf } from "../../../machines/runtime/model/view";
-import { servedLines } from "../../../machines/launcher/routes/served";
+import { canaryShares, servedLines } from "../../../machines/launcher/routes/served";
 import { agentJson, masterState, type TaskOptions } from "../support/mesos-state";
 import { routed } from "./routed-host";
 
@@ -78,5 +78,43 @@ describe("the replicas that get requests", () => {
     const earlier = [line("web-1", 7), line("web-2", 8), line("api-1", 9), "db"];
 
     expect(served([one], [], earlier)).toEqual([line("api-1", 9), line("web-1", 1), line("web-2", 8)]);
+  });
+});
+
+describe("a canary", () => {
+  /** The last task is the canary. */
+  function tasksOf(tasks: Routed[], percent = 10) {
+    const frameworks = tasks.map(({ replica, ...options }, at) =>
+      routed(`F-${at + 1}`, replica, { since: 1000.5 + at, address: `10.32.0.${at + 1}`, ...options }),
+    );
+    const all = viewOf(masterState(frameworks, { slaves }), 2000).tasks;
+    return all.map((task) => (task === all.at(-1) ? { ...task, canary: { percent } } : task));
+  }
+  const many = Array.from({ length: 39 }, (_, index) => ({ replica: `web-${index + 1}` }));
+
+  it.each<[string, Routed[], number, number | undefined]>([
+    ["gets its share", [one, one], 10, 10],
+    ["gets no more than another replica", [...many, one], 10, 2.5],
+    ["gets nothing once it has failed", [one, one], 0, undefined],
+    ["gets nothing while it is unhealthy", [one, { ...one, healthy: false }], 10, undefined],
+  ])("%s", (_, replicas, percent, expected) => {
+    const tasks = tasksOf(replicas, percent);
+
+    expect(canaryShares(tasks, new Set()).get("web:81")?.percent).toBe(expected);
+    expect(servedLines(tasks, new Set())).toHaveLength(replicas.length - 1);
+    expect(servedLines(tasks, new Set())).toContain(line("web-1", 1));
+  });
+
+  it("gets all requests only if no other replica is healthy", () => {
+    const tasks = tasksOf([{ ...one, healthy: false }, one]);
+
+    expect([servedLines(tasks, new Set()), canaryShares(tasks, new Set()).size]).toEqual([
+      [line("web-1", 2)],
+      0,
+    ]);
+  });
+
+  it("does not take the place of a replica whose agent a new leader lacks", () => {
+    expect(servedLines(tasksOf([one]), new Set(), [line("web-1", 7)])).toEqual([line("web-1", 7)]);
   });
 });

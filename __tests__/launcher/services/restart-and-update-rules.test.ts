@@ -34,6 +34,7 @@ const CONDITIONS = {
   unhealthy: { healthy: false },
   ended: { state: "TASK_FAILED" },
   moves: {},
+  canary: {},
 };
 
 /** A task in Mesos: its version, its condition, and its id if that is not of the same version. Their frameworks are F0, F1 and so on. */
@@ -95,7 +96,10 @@ function tasksOf(runs: Run[]): readonly Task[] {
       labels: condition === "moves" ? [{ key: MOVING_LABEL }] : [],
     }),
   );
-  return viewOf(masterState(frameworks), NOW).tasks;
+  const { tasks } = viewOf(masterState(frameworks), NOW);
+  return tasks.map((task, index) =>
+    runs[index]?.[1] === "canary" ? { ...task, canary: { percent: 10 } } : task,
+  );
 }
 
 const LEADER = viewOf(masterState(), NOW).leader as Leader;
@@ -262,6 +266,8 @@ describe("an earlier definition", () => {
   it.each<[string, Run[], Setting, string | undefined]>([
     ["goes on while the wanted one starts", [["old", "serves"], ["mine", "starts"]], {}, "go"],
     ["starts again while the wanted one starts", [["mine", "starts"]], {}, "start"],
+    ["goes on beside a canary", [["old", "serves"], ["mine", "canary"]], {}, "go"],
+    ["starts again beside a canary", [["mine", "canary"]], {}, "start"],
     ["does not join a wanted one that has just come up", [["mine", "up"]], {}, `wait ${MINE} has just come up`],
     ["does not join a wanted one that has just come up under an earlier id", [["mine", "up", id("oldest")]], {}, `wait ${id("oldest")} has just come up`],
     ["does not join a later version that has just come up", [["new", "up"]], {}, `wait ${NEW} has just come up`],

@@ -11,6 +11,8 @@ import { RoutesFollower } from "../../../machines/agent/routes/routes-follower";
 import { nodeMachine } from "../../../machines/agent/system/node-machine";
 import { type Table, Tables } from "../../../machines/runtime/feed/table";
 import {
+  CANARIES,
+  type CanaryShare,
   CERTIFICATES,
   type Hold,
   HOLDS,
@@ -65,6 +67,13 @@ export class RunningRouter {
   use(copies: readonly string[], holds: Record<string, Hold> = {}): Promise<void> {
     this.tables = this.tables.with(HOLDS, new Map(Object.entries(holds)));
     return this.apply(REPLICAS, copies.join("\n"));
+  }
+
+  /** Gives it the shares of canaries, and returns all its tables. */
+  async share(canaries: Record<string, CanaryShare>): Promise<Tables> {
+    this.tables = this.tables.with(CANARIES, new Map(Object.entries(canaries)));
+    await this.follower?.apply(this.tables);
+    return this.tables;
   }
 
   /** Gives it blocks and maintenance. */

@@ -7,9 +7,11 @@ import { LOG_FOLDER, type LoggedRequest, parseLine } from "../../../machines/pro
 import { RouteCertificate } from "../../../lib/task/properties/route-certificate";
 import type { TaskRoute } from "../../../lib/task/properties/task-route";
 import { startRequestLog } from "../../../machines/agent/request-log";
+import { CanaryCounts } from "../../../machines/agent/request-log/canary-counts";
 import { listFiles } from "../../../machines/agent/request-log/system/log-files";
 import { openRouter } from "../../../machines/agent/routes/router";
-import { SOURCES } from "../../../machines/runtime/feed/route-tables";
+import { NO_SAMPLE, type Sample, sumOf } from "../../../machines/runtime/feed/canary-samples";
+import { CANARIES, SOURCES } from "../../../machines/runtime/feed/route-tables";
 import { Tables } from "../../../machines/runtime/feed/table";
 import { PrivateNetwork } from "./private-network";
 import { becomes } from "./router-machine";
@@ -51,6 +53,7 @@ const TASKS: Record<string, TaskRoute[]> = {
 let network: PrivateNetwork;
 let router: RunningRouter;
 let log: ReturnType<typeof startRequestLog>;
+const counts = new CanaryCounts();
 let routes = "";
 /** It answers only when a test does. */
 const slow = http.createServer();
@@ -87,7 +90,7 @@ async function reload(): Promise<void> {
 }
 
 async function startLog(): Promise<void> {
-  log = startRequestLog(openRouter(router.agent));
+  log = startRequestLog(openRouter(router.agent), counts);
   const sources = new Map([
     ["127.0.1.1", "web-1 0123456789ab 1a2b3c4-dirty"],
     ["127.0.1.4", "slow-1 - -"],
@@ -121,6 +124,41 @@ afterAll(() => {
   log?.stop();
   network?.remove();
   router?.machine.remove();
+});
+
+describe("a canary", () => {
+  const shareOf = (target: string) => ({ [`web:${port}`]: { version: "2", percent: 50, targets: [target] } });
+  const visits = (count: number, method?: string) =>
+    statuses("http://web.lan/", Array<Asking>(count).fill({ method }));
+  afterEach(() => router.share({}));
+
+  it("gets a share of the requests at its own port, which are counted apart", async () => {
+    await network.serve(
+      http.createServer((_, response) => response.writeHead(500).end()),
+      "127.0.1.9",
+      4000,
+    );
+    // Its warm-up is over.
+    counts.learn((await router.share(shareOf("127.0.1.9:4000"))).get(CANARIES), Date.now() / 1000 - 10);
+    await sleep(20);
+    const errors = (await visits(100)).filter((status) => status === 500).length;
+    let sample: Sample = NO_SAMPLE;
+    await becomes(() => (sample = counts.take().reduce<Sample>(sumOf, sample)).expected, 50);
+
+    expect(Math.abs(errors - 50)).toBeLessThan(35);
+    expect(sample).toMatchObject({
+      new: { requests: errors, errors },
+      old: { requests: 100 - errors, errors: 0 },
+    });
+    await router.share({});
+    expect(new Set(await visits(20))).toEqual(new Set([200]));
+  });
+
+  it("fails no request when it is gone", async () => {
+    await router.share(shareOf("127.0.1.9:4001"));
+
+    expect(new Set(await visits(20, "POST"))).toEqual(new Set([200]));
+  });
 });
 
 describe("the log of requests", () => {

@@ -72,6 +72,7 @@ Each refused connection gets a line with its fix, within about a minute.
   state            last state that the launcher saw
   launcher_down    true if the launcher does not run on the master that answers
   damaged          the damaged files that its service needs on that master
+  canary           the figures so far, if it is the new version in a canary
   rolled_back      the cause, if its last update was rolled back
   left_by          the stack that it has left, if no other has taken it over
   mesos            its tasks, each with framework, state, declared, healthy,

@@ -44,6 +44,7 @@ export function statusLines(
       replicas.flatMap(({ service, stopped_for: cause }) => (cause ? stoppedRemark(service, cause) : [])),
     ),
     ...unservedLines(replicas),
+    ...new Set(replicas.flatMap(({ service, canary }) => (canary ? `${service}: ${canary}` : []))),
     ...rollbackLines(replicas),
     ...memoryLines(replicas),
     ...unreachableLines(replicas),

@@ -2,7 +2,7 @@ import { IMAGE_VOLUMES_PATH } from "../../../lib/contracts/definition-format";
 import { HOLD_SEC } from "../../../machines/protocol/lifecycle-format";
 import { type TaskVersion, versionOf } from "../../../lib/contracts/task-spec";
 import type { ClusterSummary } from "../../../lib/contracts/summary-format";
-import { byName, recordedSpecs, stopsTasks, triggersOf } from "./changes";
+import { byName, isSame, recordedSpecs, stopsTasks, triggersOf } from "./changes";
 import { type Comparison, newVolumeHost, withMasters, withState, compare } from "./comparison";
 import type { Declaration } from "./declarations";
 import { arrival } from "./moves";
@@ -187,7 +187,8 @@ function update(
       action: differs === "yes" ? "restart" : "may-restart",
       reasons: [...moves, ...reasons, ...scaling],
     } as const;
-    if (spec.updateStrategy !== "STOP_FIRST") return { ...common, outcome: "rolling", hasDowntime: false };
+    if (spec.updateStrategy !== "STOP_FIRST")
+      return { ...common, outcome: rollingText(task, declaration), hasDowntime: false };
     if (replicas > 1) return { ...common, outcome: "rolling, each replica stops first", hasDowntime: false };
     // A move stops the service, and routers hold no requests for a stopped one.
     const staysOnHost = newVolumeHost(declaration?.spec ?? recordedSpecs(old)[0], spec) === undefined;
@@ -207,12 +208,20 @@ function update(
   if (scaling.length > 0)
     return { action: "check", reasons: [...moves, ...scaling], outcome: "running tasks continue" };
   const changed = old === undefined ? [] : changedTriggers(old, resource);
-  const why = hasOtherRouting(task) ? "new routes" : whyChecked(changed);
+  const hasOtherCanary = old !== undefined && !isSame(recordedSpecs(old)[0]?.canary, spec.canary);
+  const why = hasOtherRouting(task) ? "new routes" : hasOtherCanary ? "changes canary" : whyChecked(changed);
   return {
     action: "check",
     reasons: moves.length > 0 ? moves : [resource.isTainted ? "its last deploy did not finish" : why],
     outcome: "running tasks continue",
   };
+}
+
+/** A canary needs an old version that serves routes. */
+function rollingText({ old, spec: { canary } }: Task, declaration: Declaration | undefined): string {
+  const before = declaration?.spec ?? recordedSpecs(old)[0];
+  if (canary === undefined || !before?.served?.http.length) return "rolling";
+  return `a canary with up to ${canary.percent}% of the requests, then rolling`;
 }
 
 /** The change of a machine that takes a service down, whatever happens to its spec. */

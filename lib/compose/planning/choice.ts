@@ -17,7 +17,14 @@ export function chosen(project: Tree, options: Options): Tree {
 /** The options that only a task can have. */
 const TASK_OPTIONS: readonly (keyof ComposeServiceOptions)[] = [
   ...(["routes", "publishedPorts", "healthCheck", "restartWhenUnhealthy", "replicas"] as const),
-  ...(["autoscaling", "fixedAddress", "spread", "updateStrategy", "rollBackOnChangedData"] as const),
+  ...([
+    "autoscaling",
+    "canary",
+    "fixedAddress",
+    "spread",
+    "updateStrategy",
+    "rollBackOnChangedData",
+  ] as const),
 ];
 
 /** Makes jobs of the services that are added for the command `run`. So they reserve no capacity, open no port, and `start` skips them. */

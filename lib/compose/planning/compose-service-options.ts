@@ -5,6 +5,7 @@ import type { ProcessOptions } from "../../task/properties/process-options";
 import type { ClusterAccess, Protection } from "../../task/properties/protection-options";
 import type { PublishedPort } from "../../task/properties/published-port";
 import type { TaskAutoscaling } from "../../task/properties/task-autoscaling";
+import type { TaskCanary } from "../../task/properties/task-canary";
 import type { ITaskRole } from "../../task/properties/i-task-role";
 import type { TaskLink } from "../../task/properties/task-link";
 import type { TaskRoute } from "../../task/properties/task-route";
@@ -232,6 +233,12 @@ export interface ComposeServiceOptions extends ProcessOptions, MountOptions, Lim
    * @default - as in the file; else STOP_FIRST without `routes`, and as for `MesosTask` with them
    */
   readonly updateStrategy?: UpdateStrategy;
+  /**
+   * Tries each new version on a share of the requests first. If it fails there, the application rolls back. `{}` takes the defaults.
+   *
+   * @default - an update relies on the health check alone
+   */
+  readonly canary?: TaskCanary;
   /**
    * Whether a failed update to another image may roll back although that image has changed the data in a volume. Set it only if the old
    * version can work with all that the new one writes.

@@ -12,6 +12,7 @@ import { publishedTaskPorts } from "../properties/published-port";
 import type { TaskAutoscaling } from "../properties/task-autoscaling";
 import { routedPorts } from "../properties/task-route";
 import type { TaskSettings } from "../properties/task-rules";
+import { canaryPolicyOf } from "../properties/task-canary";
 import type { TaskSecret } from "../properties/task-secret";
 import type { TaskVolume } from "../properties/task-volume";
 import { UpdateStrategy } from "../properties/update-strategy";
@@ -33,6 +34,7 @@ export function renderServiceSpec(task: TaskSettings, context?: RoutingContext):
     updateStrategy: task.updateStrategy === UpdateStrategy.STOP_FIRST ? "STOP_FIRST" : "START_FIRST",
     replicas: task.replicas,
     autoscaling: task.autoscaling && loadPolicyOf(task.autoscaling),
+    canary: task.canary && canaryPolicyOf(task.canary),
     routing: routingOf(task, context),
   };
 }

@@ -2,6 +2,7 @@ import type { ContainerOptions } from "./container-options";
 import type { HealthCheck } from "./health-check";
 import type { PublishedPort } from "./published-port";
 import type { TaskAutoscaling } from "./task-autoscaling";
+import type { TaskCanary } from "./task-canary";
 import type { TaskRoute } from "./task-route";
 import type { UpdateStrategy } from "./update-strategy";
 
@@ -108,6 +109,13 @@ export interface MesosTaskProps extends ContainerOptions {
    * @default - START_FIRST; STOP_FIRST with `volumes` or a kept `VOLUME`, and with `hostPorts`, because the old version may occupy them on every agent
    */
   readonly updateStrategy?: UpdateStrategy;
+  /**
+   * Tries each new version on a share of the requests first, and rolls it back if it has more errors than the old one, or is much slower.
+   * `{}` takes the defaults. The task needs `routes`, and must be able to run two versions at once. A change does not restart it.
+   *
+   * @default - an update relies on the health check alone
+   */
+  readonly canary?: TaskCanary;
   /**
    * Whether a failed update to another image may roll back although that image has changed the data in a volume. Set it only if the old
    * version can work with all that the new one writes.

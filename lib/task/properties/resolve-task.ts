@@ -13,6 +13,7 @@ import { validateNetworkUse } from "./protection-checks";
 import { withPublishedPorts } from "./published-port-checks";
 import { withRoutes } from "./route-checks";
 import { validateAutoscalingUse } from "./task-autoscaling";
+import { validateCanaryUse } from "./task-canary";
 import {
   type CompleteTask,
   CONTAINER,
@@ -64,6 +65,7 @@ export function resolveTask(
   validateNetworkUse(scope, task);
   validateCpus(scope, task.cpus, props.cluster._registry.agents.members === undefined);
   validateMemoryLimit(scope, task);
+  validateCanaryUse(scope, task);
   validateVolumeUse(scope, task);
   validateVolumeAgent(scope, task);
   validateGuest(scope, task);

@@ -15,6 +15,7 @@ import { validateClusterAccess, validateNetworks, validateProtection } from "./p
 import { validatePublishedPorts } from "./published-port-checks";
 import { validateRoutes } from "./route-checks";
 import { validateAutoscaling } from "./task-autoscaling";
+import { validateCanary } from "./task-canary";
 import { validateLinkedPorts } from "./task-link";
 import type { WithNames } from "./task-names";
 import { validateSecrets } from "./task-secret";
@@ -154,6 +155,7 @@ export const TASK_RULES = {
     default: ({ hostPorts = [], volumes = [] }) =>
       hostPorts.length + volumes.length > 0 ? UpdateStrategy.STOP_FIRST : UpdateStrategy.START_FIRST,
   },
+  canary: { kind: "object", check: validateCanary },
   startTimeoutSec: {
     kind: "number",
     check: orToken(wholeNumber(1, 86400)),

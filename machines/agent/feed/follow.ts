@@ -1,4 +1,5 @@
 import { callLauncher } from "../../runtime/feed/call";
+import type { CanarySample } from "../../runtime/feed/canary-samples";
 import type { RequestCounts, Topic } from "../../runtime/feed/messages";
 import { pathsOf } from "../../runtime/model/paths";
 import type { StartFollower } from "../follower";
@@ -15,6 +16,7 @@ const ABSENT_SEC = 30;
 /** They answer the launcher's questions. */
 interface Reporters {
   readonly count?: (services: readonly string[]) => Promise<RequestCounts>;
+  readonly samples?: () => readonly CanarySample[];
   readonly drains?: Drains;
 }
 
@@ -91,9 +93,10 @@ class Subscription {
         master,
         topic,
         first: { hello: { address, has, takesStandby } },
-        message: ({ version, changes = [], elsewhere, counted, drain }, reply) => {
+        message: ({ version, changes = [], elsewhere, counted, asksSamples, drain }, reply) => {
           if (drain) this.reporters.drains?.watch(drain, () => reply({ drained: drain.id }));
           if (counted) void this.reporters.count?.(counted).then((requests) => reply({ requests }));
+          if (asksSamples) reply({ samples: this.reporters.samples?.() });
           this.heardAt = clock.elapsed();
           if (elsewhere) [this.preferred, result] = [elsewhere, result ?? "standby"];
           if (version === undefined) return;

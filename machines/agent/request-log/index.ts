@@ -1,9 +1,10 @@
 /** Keeps the log of requests. It is a part of `mesos-router-follow`, as a process of its own would cost memory. */
 import { LOG_DAYS, LOG_FOLDER, LOG_MIB } from "../../protocol/request-log";
-import { SOURCES } from "../../runtime/feed/route-tables";
+import { CANARIES, SOURCES } from "../../runtime/feed/route-tables";
 import type { Rows } from "../../runtime/feed/table";
 import type { Follower } from "../follower";
 import type { Router } from "../routes/router";
+import type { CanaryCounts } from "./canary-counts";
 import { gapRecorder } from "./gaps";
 import { LogLines } from "./lines";
 import { LogFiles } from "./system/log-files";
@@ -13,7 +14,7 @@ import { readPipe } from "./system/pipe";
 const TIDY_SEC = 600;
 
 /** Starts the log, or deletes it if it is turned off. The result follows the replicas and their releases. */
-export function startRequestLog(router: Router): Follower & { stop(): void } {
+export function startRequestLog(router: Router, canaries?: CanaryCounts): Follower & { stop(): void } {
   const { clock, options, paths } = router;
   const folder = router.root + LOG_FOLDER;
   const { requestLog, requestLogDays: days = LOG_DAYS, requestLogMiB: mebibytes = LOG_MIB } = options;
@@ -38,6 +39,7 @@ export function startRequestLog(router: Router): Follower & { stop(): void } {
     }
   };
   const take = (sent: string): void => {
+    canaries?.add(sent);
     const complete = lines.of(sent);
     if (complete !== "" && !guarded(() => files.append(complete))) guarded(recordGap);
   };
@@ -51,6 +53,7 @@ export function startRequestLog(router: Router): Follower & { stop(): void } {
   else maintain();
   return {
     async apply(tables) {
+      canaries?.learn(tables.get(CANARIES), clock.now());
       const rows = tables.get(SOURCES);
       if (rows !== undefined && rows !== sources) lines.learn((sources = rows));
     },

@@ -61,7 +61,7 @@ backend none
 const CHECKS =
   "check inter 10m fastinter 1s downinter 1s rise 1 fall 1 observe layer4 error-limit 3 on-error mark-down";
 
-/** For a process that a reload has replaced, once all replicas that it knew are gone, and for held requests; see `copies.lua`. */
+/** For a process that a reload has replaced, once all replicas that it knew are gone, for held requests and for canaries; see `copies.lua`. */
 const direct = (
   task: string,
 ): string => `  http-request set-var(txn.copy) lua.copy if { stopping } { nbsrv eq 0 }

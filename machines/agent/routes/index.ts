@@ -4,6 +4,7 @@ import { followFeed } from "../feed/follow";
 import type { StartFollower } from "../follower";
 import type { Machine } from "../machine";
 import { startRequestLog } from "../request-log";
+import { CanaryCounts } from "../request-log/canary-counts";
 import type { HaproxyState } from "./haproxy";
 import { routerPaths, STATE_PATH } from "./paths";
 import { requestCounts, withoutRequests } from "./requests";
@@ -31,12 +32,13 @@ export function followRoutes(machine: Machine): void {
   const count = async (services: readonly string[]) =>
     requestCounts((await machine.processes.run("curl", statistics)).stdout, services);
   const drains = new Drains(machine.clock, (all) => withoutRequests(machine, all));
+  const canaries = new CanaryCounts();
   // The log comes first, so that it knows a replica before that gets a request.
   const followers: StartFollower[] = [
-    () => startRequestLog(openRouter(machine)),
+    () => startRequestLog(openRouter(machine), canaries),
     (_, wake) => new RoutesFollower(machine, wake, query),
   ];
-  followFeed(machine, "routes", followers, undefined, { count, drains });
+  followFeed(machine, "routes", followers, undefined, { count, drains, samples: () => canaries.take() });
 }
 
 /** Undefined if nothing answers, or another program does. */

@@ -1,4 +1,6 @@
 import {
+  CANARIES,
+  type CanaryShare,
   CERTIFICATES,
   type Hold,
   HOLDS,
@@ -7,7 +9,7 @@ import {
   rowsOfLines,
   TRAFFIC_RULES,
 } from "../../runtime/feed/route-tables";
-import type { Rows, Tables } from "../../runtime/feed/table";
+import type { Rows, Table, Tables } from "../../runtime/feed/table";
 import { idOf } from "../../runtime/router/encryption";
 import { preservedRoutes, parseServices, textOfRows } from "../../runtime/router/routes";
 import type { Follower } from "../follower";
@@ -69,14 +71,14 @@ export class RoutesFollower implements Follower {
     const tables = this.withRestored(received);
     const [routes, replicas] = [tables.get(ROUTES), tables.get(REPLICAS)];
     if (routes === undefined || replicas === undefined) return;
-    const holds = tables.get(HOLDS);
     this.trafficRules.update(tables.get(TRAFFIC_RULES));
     if (
       this.trafficRules.lines !== this.writtenMarks ||
-      replicas !== this.tables?.get(REPLICAS) ||
-      holds !== this.tables?.get(HOLDS)
+      [REPLICAS, HOLDS, CANARIES].some(
+        (table: Table<unknown>) => tables.get(table) !== this.tables?.get(table),
+      )
     )
-      this.writeReplicas(replicas, holds);
+      this.writeReplicas(replicas, tables);
     // This comes first, so that neither a slow reload nor a failure keeps requests going to a replica that ends.
     if (this.routes.size > 0) await this.haproxy.use(this.replicasId);
     if (tables !== this.tables) this.takeRoutes(routes, replicas);
@@ -106,9 +108,10 @@ export class RoutesFollower implements Follower {
     return tables;
   }
 
-  private writeReplicas(replicas: Rows<string>, holds?: Rows<Hold>): void {
+  private writeReplicas(replicas: Rows<string>, tables: Tables): void {
     const { clock, files, paths, secret } = this.router;
-    const text = textOfRows(replicas) + this.holds.of(holds, clock.now()) + this.trafficRules.lines;
+    const holds = this.holds.of(tables.get(HOLDS), clock.now());
+    const text = textOfRows(replicas) + holds + canaryLines(tables.get(CANARIES)) + this.trafficRules.lines;
     files.write(paths.replicas, text, READABLE);
     this.replicasId = idOf(secret, text);
     files.write(paths.state, `${Math.floor(clock.now())} ${this.replicasId}\n`, READABLE);
@@ -156,6 +159,13 @@ export class RoutesFollower implements Follower {
     });
     read();
   }
+}
+
+/** The lines `SERVICE:PORT tries PERCENT,TARGET,…`, which `copies.lua` reads with the replicas. */
+function canaryLines(shares: Rows<CanaryShare> = new Map()): string {
+  return [...shares]
+    .map(([key, { percent, targets }]) => `${key} tries ${[percent, ...targets].join()}\n`)
+    .join("");
 }
 
 /** Gives each hold an end by this agent's clock, so that it ends even if no launcher answers any more. */

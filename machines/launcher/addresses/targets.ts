@@ -2,7 +2,7 @@ import { isSteady, type Task } from "../../runtime/model/view";
 
 /**
  * The tasks of a service that get new connections: the healthy ones, or else those that run, as some must be reached to become healthy.
- * A task without a health check is healthy before it listens, so it waits until it is steady, unless no other serves.
+ * A task without a health check is healthy before it listens, so it waits until it is steady, unless no other serves. So does a canary.
  *
  * @param leaving frameworks that are about to end
  */
@@ -14,7 +14,9 @@ export function targetsOf<One extends Task>(
 ): One[] {
   const running = tasks.filter(({ state, framework }) => state === "TASK_RUNNING" && !leaving.has(framework));
   const healthy = running.filter(({ isHealthy }) => isHealthy);
-  const proven = healthy.filter((task) => task.checkPassed === true || isSteady(task, now, stableSec));
+  const proven = healthy.filter(
+    (task) => (task.checkPassed === true && !task.canary) || isSteady(task, now, stableSec),
+  );
   return [latestOf(proven), healthy].find((some) => some.length > 0) ?? running;
 }
 

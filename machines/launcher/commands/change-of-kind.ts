@@ -7,6 +7,7 @@ import type { Host } from "../../runtime/system/ports";
 import { readService } from "../model/declared";
 import { scaleFile } from "../model/scale";
 import { installRoutes } from "../routes/service-routes";
+import { canaryFile } from "../canary/record";
 import { updateFile } from "../updates/records";
 import { type Context, Failure } from "./command";
 import { dropJob, removeJobFiles } from "./jobs/remove-job";
@@ -57,7 +58,15 @@ export async function giveUpService(context: Context, name: string, owner: Owner
 export async function clearService(context: Context, name: string): Promise<void> {
   const service = readService(context, name);
   for (const replica of wantedReplicas(context, name)) context.files.remove(wantedFile(context, replica));
-  for (const fileOf of [awaitedRoutesFile, previousFile, stoppedFile, unstartedFile, scaleFile, updateFile])
+  for (const fileOf of [
+    awaitedRoutesFile,
+    canaryFile,
+    previousFile,
+    stoppedFile,
+    unstartedFile,
+    scaleFile,
+    updateFile,
+  ])
     context.files.remove(fileOf(context, name));
   await installRoutes(context, name);
   await dropService(context, service);

@@ -48,16 +48,15 @@ function sharedOf({ wanted, installed }: Service): Shared[] {
   });
 }
 
+type SharedTopic = "canaries" | "jobs" | "removals" | "scales";
+
 /** A further line of the file. It is empty without entries. */
-export function sharedLine(topic: "jobs" | "removals" | "scales", entries: readonly unknown[]): string {
+export function sharedLine(topic: SharedTopic, entries: readonly unknown[]): string {
   return entries.length === 0 ? "" : `${topic} ${JSON.stringify(entries)}\n`;
 }
 
 /** The entries in that line of all other masters that answer. */
-export async function queryOthers<Entry>(
-  host: Host,
-  topic: "jobs" | "removals" | "scales",
-): Promise<Entry[]> {
+export async function queryOthers<Entry>(host: Host, topic: SharedTopic): Promise<Entry[]> {
   const lines = (await fetchShared(host, otherLaunchers(host))).flatMap((text = "") => text.split("\n"));
   const own = lines.filter((line) => line.startsWith(`${topic} `));
   return own.flatMap((line) => parseJson<Entry[]>(line.slice(topic.length)) ?? []);

@@ -96,7 +96,8 @@ export class ReconcileLoop implements Launcher {
       else this.services.delete(name);
     }
     for (const one of name === undefined ? this.services.keys() : [name])
-      this.watcher.imageChecks.reload(one, this.services.get(one));
+      for (const marks of [this.watcher.imageChecks, this.watcher.canaries])
+        marks.reload(one, this.services.get(one));
     if (name === undefined || !this.services.has(name)) this.removals = readRemovals(this.host);
     this.notify((controller) => controller.reload?.(name));
     this.launches.reconcile();

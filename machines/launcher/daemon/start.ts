@@ -1,6 +1,7 @@
 import { onlyService } from "../../runtime/model/view";
 import type { Host } from "../../runtime/system/ports";
 import { AddressPublisher } from "../addresses/publisher";
+import { CanaryController } from "../canary/controller";
 import type { LauncherClient } from "../commands/command";
 import { ownContext } from "../commands/run-command";
 import { CompletionController } from "../completions/controller";
@@ -38,13 +39,16 @@ export function startLauncher(host: Host): LauncherClient {
   const scales = new ScaleController(launcher);
   const removals = new RemovalController(launcher, context);
   const jobs = new JobController(launcher);
-  const moreLines = (): string => scales.sharedText() + removals.sharedText() + jobs.shared.text();
+  const canaries = new CanaryController(launcher, routes);
+  const moreLines = (): string =>
+    scales.sharedText() + removals.sharedText() + jobs.shared.text() + canaries.sharedText();
   const completions = new CompletionController(launcher, moreLines);
   const capacity = new VolumeCapacity(launcher, context);
   const services = new ServiceController(launcher, feed.departures, completions, scales, removals, capacity);
   launcher.start([
     // Before the services, which would take the leader's rollback for a missed update.
     new UpdateController(launcher, context),
+    canaries,
     pinController(launcher),
     servingController(launcher),
     new AddressPublisher(launcher, network),

@@ -1,6 +1,7 @@
 import type { MasterState } from "../../runtime/model/mesos-json";
 import { type View, viewOf } from "../../runtime/model/view";
 import type { Host } from "../../runtime/system/ports";
+import { CanaryMarks } from "../canary/marks";
 import { ImageChecks } from "../updates/image-checks";
 import { Shutdowns } from "./shutdowns";
 
@@ -14,6 +15,7 @@ export class Watcher {
   /** When that view was requested, by `Clock.elapsed`. */
   public requestedAt = -Infinity;
   public readonly imageChecks: ImageChecks;
+  public readonly canaries: CanaryMarks;
   private readonly shutdowns: Shutdowns;
   /** The view of `state` alone. Its lists stay the same objects while Mesos' state does, so controllers can skip their work. */
   private listed: View;
@@ -28,6 +30,7 @@ export class Watcher {
   ) {
     this.view = this.listed = viewOf(undefined, host.clock.now());
     this.shutdowns = new Shutdowns(host, () => void this.refresh());
+    this.canaries = new CanaryMarks(host);
     this.imageChecks = new ImageChecks(host, () => void this.refresh());
   }
 
@@ -63,7 +66,7 @@ export class Watcher {
     const isSame = state === this.state && this.listed.tasks.every(({ startedAt }) => startedAt > 0);
     this.listed = isSame ? { ...this.listed, askedAt: now } : viewOf(state, now);
     this.state = state;
-    this.view = this.shutdowns.addTo(this.imageChecks.addTo(this.listed));
+    this.view = this.shutdowns.addTo(this.canaries.addTo(this.imageChecks.addTo(this.listed)));
     this.requestedAt = began;
     this.isFetching = false;
     const rest = Math.min(Math.max(REST.factor * (clock.elapsed() - began), REST.least), REST.most);

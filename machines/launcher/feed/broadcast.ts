@@ -1,3 +1,4 @@
+import type { CanarySample } from "../../runtime/feed/canary-samples";
 import type { Channel } from "../../runtime/feed/channel";
 import { type Drain, encode, type Hello, type RequestCounts } from "../../runtime/feed/messages";
 import { changeFrom, published, type PublishedTable } from "../../runtime/feed/published-table";
@@ -15,6 +16,8 @@ export interface Subscriber extends Hello {
   applied?: number;
   /** The last response of a router to `counted`. */
   requests?: RequestCounts;
+  /** Its responses to `asksSamples` that nobody has taken yet. */
+  samples?: CanarySample[];
 }
 
 /** A version for whose confirmations someone waits. Times are by `Clock.elapsed`. */

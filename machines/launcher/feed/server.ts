@@ -65,9 +65,10 @@ export class FeedServer {
       opened: (name) => (topic = handlers.topics[name]),
       message: (bytes) => {
         this.forgetStranger(channel);
-        const { hello, applied, question, requests, drained } = decode(bytes);
+        const { hello, applied, question, requests, samples, drained } = decode(bytes);
         if (drained !== undefined && subscriber !== undefined) topic.noteDrained(subscriber, drained);
         if (requests !== undefined && subscriber !== undefined) subscriber.requests = requests;
+        if (samples !== undefined && subscriber !== undefined) (subscriber.samples ??= []).push(...samples);
         if (question !== undefined) void this.reply(channel, question, caller);
         if (applied !== undefined && subscriber !== undefined) topic.confirm(subscriber, applied);
         if (hello === undefined) return;

@@ -8,6 +8,7 @@
  * - `NAME.served`: the service is no one-off task; see services/served.ts.
  * - `NAME.previous`: the definitions to which a failed update returns, one a line.
  * - `NAME.update`: how the masters undo its last update by themselves; see updates/records.ts.
+ * - `NAME.canary`: the figures and the outcome of its last canary; see canary/record.ts.
  * - `NAME.amendment` and `NAME.routes`: the settings that can change without a restart.
  * - `NAME.scale`: how many of its replicas run, if not all do; see scale.ts.
  * - `NAME.sharers`: the services and jobs with which earlier versions share volumes; see sharers.ts.

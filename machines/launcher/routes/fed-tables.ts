@@ -1,5 +1,12 @@
-import { CERTIFICATES, REPLICAS, ROUTES, rowsOfLines } from "../../runtime/feed/route-tables";
-import type { Table } from "../../runtime/feed/table";
+import {
+  CANARIES,
+  type CanaryShare,
+  CERTIFICATES,
+  REPLICAS,
+  ROUTES,
+  rowsOfLines,
+} from "../../runtime/feed/route-tables";
+import type { Rows, Table } from "../../runtime/feed/table";
 import type { Task } from "../../runtime/model/view";
 import type { Host } from "../../runtime/system/ports";
 import type { TopicWriter } from "../feed/broadcast";
@@ -18,14 +25,25 @@ export class FedTables {
   ) {}
 
   /** @param replicas the lines of `REPLICAS`; undefined while they are unknown */
-  public set(replicas: readonly string[] | undefined, tasks: readonly Task[] = []): void {
+  public set(
+    replicas: readonly string[] | undefined,
+    tasks: readonly Task[] = [],
+    canaries?: Rows<CanaryShare>,
+  ): void {
     const { host, writer } = this;
     const idOf = (name: string): string | undefined => replicas && (readShared(host, `${name}.id`) ?? "-");
     this.update(ROUTES, idOf("routes"), () => routeLines(host));
     this.update(CERTIFICATES, idOf("certificates"), () => [host.files.read(host.paths.certificates) ?? ""]);
     if (!this.update(REPLICAS, replicas, () => replicas ?? [])) return;
+    writer.set(CANARIES, replicas && canaries);
     const lines = new Set(replicas);
-    writer.setServed(new Set(tasks.filter((task) => lines.has(lineOf(task))).map((task) => task.framework)));
+    const tried = new Set(
+      [...(canaries?.values() ?? [])].flatMap(({ targets }) => targets.map((one) => one.split(":")[0])),
+    );
+    const served = tasks.filter(
+      (task) => lines.has(lineOf(task)) || (task.canary && tried.has(task.address)),
+    );
+    writer.setServed(new Set(served.map((task) => task.framework)));
   }
 
   /** Returns whether the source has changed. */

@@ -89,7 +89,7 @@ export class RoutesPublisher implements Controller {
     replicas.update(view, leaving);
     this.writer.set(HOLDS, replicas.lines && this.holds.rows(replicas.lines, new Set(leaving)));
     if (this.writer.isWanted) {
-      this.tables.set(replicas.lines, view.tasks);
+      this.tables.set(replicas.lines, view.tasks, replicas.canaries);
       this.writer.set(SOURCES, replicas.lines && this.sources.rows(replicas.lines, view.tasks));
     }
     this.lastError = "";

@@ -1,7 +1,9 @@
+import type { CanaryShare } from "../../runtime/feed/route-tables";
+import type { Rows } from "../../runtime/feed/table";
 import { hasSameLists, isSettled, type View } from "../../runtime/model/view";
 import type { Host } from "../../runtime/system/ports";
 import { writeShared } from "./router";
-import { servedLines } from "./served";
+import { canaryShares, servedLines } from "./served";
 
 /** With more tasks than this, the leader is not asked more often than usual. */
 const FEW_TASKS = 50;
@@ -14,6 +16,8 @@ export class ReplicaLines {
   public tickSec = 1;
   /** The same list until the replicas change; undefined while they are unknown. */
   public lines?: readonly string[];
+  /** The same rows until they change. The list is then a new one too. */
+  public canaries: Rows<CanaryShare> = new Map();
   /** The inputs from which the lines were built. */
   private source?: { readonly view: View; readonly rest: string };
 
@@ -43,6 +47,9 @@ export class ReplicaLines {
     const rest = `${preservesEarlier} ${leaving.join(" ")}`;
     if (this.source?.rest === rest && hasSameLists(view, this.source.view)) return;
     const lines = servedLines(view.tasks, new Set(leaving), preservesEarlier ? this.lines : []);
+    const canaries = canaryShares(view.tasks, new Set(leaving));
+    if (JSON.stringify([...canaries]) !== JSON.stringify([...this.canaries]))
+      [this.canaries, this.lines] = [canaries, lines];
     if (lines.join("\n") !== this.lines?.join("\n")) this.lines = lines;
     this.source = { view, rest };
   }

@@ -247,8 +247,8 @@ function decide(
   const others = live.filter(({ hash }) => hash !== definition.hash);
   const replaces = ({ hash, generation }: Task): boolean =>
     isWanted ? generation > wanted.declaredAt : hash === wanted.hash || generation > definition.generation;
-  // That task takes the place of this definition in a few seconds, unless it fails.
-  const justUp = others.find((task) => task.isHealthy && replaces(task));
+  // That task takes the place of this definition in a few seconds, unless it fails. A canary needs the old version beside it.
+  const justUp = others.find((task) => task.isHealthy && !task.canary && replaces(task));
   if (justUp !== undefined) return { wait: `${justUp.id} has just come up` };
   if (isWanted && awaited !== undefined) return { wait: `${awaited} must be updated first` };
   // Such a service never has two tasks of one replica.

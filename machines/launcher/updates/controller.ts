@@ -1,5 +1,7 @@
 import { labelOf } from "../../runtime/model/definition";
 import { isSettled, isSteady, type Task } from "../../runtime/model/view";
+import { blockingCanary, hasFailed } from "../canary/record";
+import { CANARY_FAILED, outcomeText } from "../canary/text";
 import { withTaskLock, type Context } from "../commands/command";
 import { isHopeless } from "../commands/reports/crash-loop";
 import { previousFile } from "../commands/services/service-files";
@@ -28,6 +30,8 @@ interface Watched extends Pick<ServiceUpdate, "generation" | "limitSec" | "gives
   readonly guardsData: boolean;
   wasHealthy?: boolean;
   dueAt?: number;
+  /** How its canary has failed, if it has. */
+  canaryFailure?: string;
   /** Whether it has failed, and keeps its new version. */
   stays?: boolean;
   progress?: Progress;
@@ -59,6 +63,8 @@ export class UpdateController implements Controller {
         const guardsData = update.application !== undefined && writesToVolume(definition);
         this.watched.set(name, { generation, limitSec, givesUp, wasHealthy, dueAt, replaced, guardsData });
       }
+      const [watched, canary] = [this.watched.get(name), blockingCanary(host, service)];
+      if (watched) watched.canaryFailure = canary && hasFailed(canary) ? outcomeText(canary) : undefined;
     }
   }
 
@@ -100,11 +106,15 @@ export class UpdateController implements Controller {
     if (watched.dueAt !== undefined && !watched.stays && !service.isStopped)
       return now < watched.dueAt ? undefined : this.giveUp(service, watched);
     const used = inUse(service);
+    // The old tasks never stop for a canary, so no task shows its rollback. Each master has copied the outcome, and acts on that.
+    if (watched.canaryFailure !== undefined && !watched.stays && !used.isStopped)
+      return isAwaited(host, service.name) ? undefined : this.giveUp(service, watched);
     const hashes = new Set(service.wanted.map(({ hash }) => hash));
     const updated = tasks.filter(({ hash, isHealthy }) => isHealthy && hashes.has(hash));
     const healthy = updated.filter((task) => isSteady(task, now, host.periods.STABLE_SEC)).length;
     if (healthy >= (watched.guardsData ? 1 : used.wanted.length)) return this.accept(service, watched);
-    if (!leads || !service.hasPrevious || used.isStopped || !isSettled(view, now, host.periods))
+    const isWaiting = used.isStopped || updated.some(({ canary }) => canary);
+    if (!leads || !service.hasPrevious || isWaiting || !isSettled(view, now, host.periods))
       return (watched.progress = undefined);
     if (watched.progress === undefined || healthy > watched.progress.healthy)
       watched.progress = { healthy, since: host.clock.elapsed() };
@@ -131,7 +141,7 @@ export class UpdateController implements Controller {
     const [{ context }, { name }] = [this, service];
     const update = currentUpdate(context, service);
     if (!update?.hasServed || update.isConfirmed) return;
-    const { generation, failure: reason = DOES_NOT_START } = update;
+    const { generation, failure: reason = watched.canaryFailure ?? DOES_NOT_START } = update;
     const decision = await evaluateFailure(context, { name, generation, reason });
     if (decision.kind !== "stays" || readService(context, name).isStopped) return;
     watched.stays = true;
@@ -139,8 +149,10 @@ export class UpdateController implements Controller {
   }
 
   private noteRollback(name: string): void {
-    if (this.launcher.leads && readUpdate(this.context, name)?.failure !== undefined)
-      this.note(name, `${DOES_NOT_START}, so the masters return to the previous one`);
+    const { failure, cause } = (this.launcher.leads && readUpdate(this.context, name)) || {};
+    if (failure === undefined) return;
+    if (cause === CANARY_FAILED) this.note(name, `${failure}, so the masters return to the previous version`);
+    else this.note(name, `${DOES_NOT_START}, so the masters return to the previous one`);
   }
 
   private note(name: string, reason: string): void {

@@ -1,5 +1,7 @@
 /** Handles a failed update. The master that has seen it decides, and the others follow that decision. */
 import type { Aftermath, FailureReport, RollbackDecision } from "../../protocol/requests/deploys";
+import { hasFailed, readCanary } from "../canary/record";
+import { CANARY_FAILED } from "../canary/text";
 import { withTaskLock, type Context } from "../commands/command";
 import { noteFailure } from "../commands/images/note-failure";
 import { isChangedAfter } from "../commands/services/wanted";
@@ -35,7 +37,9 @@ export async function evaluateFailure(context: Context, failed: FailedUpdate): P
 
 async function evaluateService(context: Context, failed: FailedUpdate): Promise<RollbackDecision> {
   const { name, generation, reason } = failed;
-  const [service, common] = [readService(context, name), { generation, others: [] }];
+  const [service, canary] = [readService(context, name), readCanary(context, name)];
+  const cause = canary?.generation === generation && hasFailed(canary) ? CANARY_FAILED : undefined;
+  const common = { generation, others: [], ...(cause && { cause }) };
   const definitions = wantedDefinitions(context, service);
   if (isChangedAfter(service, generation)) {
     // The deploy may have lost its connection, and ask again.
@@ -54,7 +58,7 @@ async function evaluateService(context: Context, failed: FailedUpdate): Promise<
   if (hasNewUploads && failed.hasDeploy && update !== undefined) {
     writeUpdate(context, name, { ...update, failure: reason, dueAt: context.clock.now() + UNDO_UPLOADS_SEC });
     await context.launcher.reload(name);
-  } else await returnTo(context, service, version, generation, reason);
+  } else await returnTo(context, service, version, generation, { cause, failure: reason });
   return { ...common, kind: "returns", version };
 }
 
@@ -68,7 +72,7 @@ export async function followFailure(
   if (decision === undefined || version === undefined) await noteFailure(context, name, decision?.generation);
   else
     startsPrevious = await withTaskLock(context, name, () =>
-      returnTo(context, readService(context, name), version, decision.generation),
+      returnTo(context, readService(context, name), version, decision.generation, decision),
     );
   const blocker = decision?.kind === "stays" ? decision.obstacle : undefined;
   const others =

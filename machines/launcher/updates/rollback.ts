@@ -14,7 +14,7 @@ import type { Service } from "../model/declared";
 import { readArchive, storeArchive } from "../model/task-files";
 import { returnRoutes } from "../routes/versions";
 import { recordUndo } from "../releases/record";
-import { writeUpdate } from "./records";
+import { type ServiceUpdate, writeUpdate } from "./records";
 import { currentUpdate, repeatable, wantedDefinitions, writesToVolume } from "./service";
 
 /** The cause in the record of an update that was undone because of its own failure. */
@@ -55,7 +55,7 @@ export async function returnTo(
   service: Service,
   { definitions, archive, routes }: Version,
   generation: number,
-  failure = DOES_NOT_START,
+  { cause = DOES_NOT_START, failure = cause }: Pick<ServiceUpdate, "cause" | "failure">,
 ): Promise<boolean> {
   const { name } = service;
   // All masters take the same generation. It is newer than that of the update, and older than that of the next deploy.
@@ -65,11 +65,11 @@ export async function returnTo(
   const update = currentUpdate(context, service);
   if (update?.generation === generation) {
     const undone = repeatable(context, service, update);
-    writeUpdate(context, name, { failure, ...update, cause: DOES_NOT_START, undone });
+    writeUpdate(context, name, { failure, ...update, cause, undone });
   }
   await noteOutcome(context, service, definitions[0]);
   if (!isChangedAfter(service, generation)) await returnRoutes(context, name, routes);
   await switchTo(context, service, definitions, generation + 1);
-  await recordUndo(context, name, generation, DOES_NOT_START);
+  await recordUndo(context, name, generation, cause);
   return !service.isStopped;
 }

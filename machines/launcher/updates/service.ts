@@ -2,6 +2,7 @@
 import type { ServiceOptions } from "../../../lib/contracts/deploy-options";
 import { labelOf, type TaskInfo } from "../../runtime/model/definition";
 import type { Host } from "../../runtime/system/ports";
+import { beginCanary, readCanary } from "../canary/record";
 import { type Context, Failure } from "../commands/command";
 import { noteOutcome } from "../commands/images/failed-versions";
 import { retainPrevious, readPrevious } from "../commands/services/previous";
@@ -143,6 +144,8 @@ export async function repeatUpdate(
   if (first.hash !== hashes[0])
     retainPrevious(context, service, await context.launcher.view(0, name), undone[0], new Set(hashes));
   const replaced = versionBefore(context, service, hashes[0]);
+  const canary = readCanary(context, name);
+  if (canary?.generation === update.generation) beginCanary(context, service, { ...canary, generation });
   await noteOutcome(context, service, undefined, undone[0]);
   await switchTo(context, service, undone, generation, { retainsPrevious: true });
   const { limitSec, givesUp, needsImageCheck, application } = update;

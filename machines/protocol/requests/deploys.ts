@@ -173,6 +173,8 @@ export interface Version {
 /** A launcher's decision about a failed update. */
 export type RollbackDecision = {
   readonly generation: number;
+  /** Only present if the new version has started, and has failed in another way. */
+  readonly cause?: string;
   /** The other services of its application that this has changed or spared. */
   readonly others: readonly Fate[];
 } & (

@@ -39,6 +39,8 @@ export type ReplicaState =
   | "staging"
   | "starting"
   | "unhealthy"
+  /** It is healthy, and is being compared with the old version. */
+  | "canary"
   /** Its old version is still there. */
   | "replacing"
   | "running"
@@ -58,6 +60,8 @@ export type WaitEvent = { readonly text: string } & (
     }
   /** All replicas have run for long enough. */
   | { readonly kind: "stable"; readonly awaitsRouters: boolean }
+  /** The figures of a canary. Without a phase, it has ended, and the update goes on. */
+  | { readonly kind: "canary"; readonly phase?: string }
   | { readonly kind: "routed" }
   | { readonly kind: "uncertified"; readonly host: string; readonly reason: string }
   | { readonly kind: "no-room" }

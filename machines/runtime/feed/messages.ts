@@ -3,6 +3,7 @@ import { deflateRawSync, inflateRawSync } from "node:zlib";
 import type { RoleResponse } from "../aws/sts";
 import { parseJson } from "../model/definition";
 import type { Store } from "../system/ports";
+import type { CanarySample } from "./canary-samples";
 
 /** The version of the protocol. */
 export const FORMAT = 1;
@@ -78,6 +79,8 @@ export interface ToLauncher {
   readonly drained?: string;
   /** The answer to `counted`. */
   readonly requests?: RequestCounts;
+  /** The answer to `asksSamples`. */
+  readonly samples?: readonly CanarySample[];
   readonly hello?: Hello;
   /** The version that the agent has applied. */
   readonly applied?: number;
@@ -102,6 +105,8 @@ export interface FromLauncher {
   readonly answer?: FeedResponse;
   /** Asks a router for the requests of these services. */
   readonly counted?: readonly string[];
+  /** Asks a router for the requests of canaries since the last such question. */
+  readonly asksSamples?: true;
   readonly drain?: Drain;
 }
 

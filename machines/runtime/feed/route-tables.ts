@@ -30,6 +30,18 @@ export interface Hold {
 /** By service. */
 export const HOLDS: Table<Hold> = "holds";
 
+/** The new version of a service gets a share of its requests. Its replicas are not in `REPLICAS`. */
+export interface CanaryShare {
+  /** Its hash. */
+  readonly version: string;
+  readonly percent: number;
+  /** Each is `ADDRESS:PORT`. */
+  readonly targets: readonly string[];
+}
+
+/** By `SERVICE:PORT`, with the port of a route. */
+export const CANARIES: Table<CanaryShare> = "canaries";
+
 /** Lines by their first word. */
 export function rowsOfLines(text: string): Rows<string> {
   const groups = Map.groupBy(text.match(/[^\n]+/g) ?? [], (line) => line.split(" ", 1)[0] as string);

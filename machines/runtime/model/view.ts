@@ -90,6 +90,8 @@ export interface Task extends TaskId {
   readonly closedPort?: string;
   /** Only present while it is the new version in an update, and has not passed the `HEALTHCHECK` of its image. It is not healthy then. */
   readonly imageCheck?: { readonly output: string; readonly mayHaveWritten: boolean };
+  /** Only present while it is the new version in an update, and has not passed its canary: its share of the requests. */
+  readonly canary?: { readonly percent: number };
   /** Whether it is to end once another task runs its replica. */
   readonly isMoving: boolean;
   /** Only present if it is the run of a job. */
@@ -257,9 +259,9 @@ export function hasSameLists(one: View, other: View): boolean {
   return one.tasks === other.tasks && one.stopping === other.stopping;
 }
 
-/** Whether a task has been healthy for some seconds. One that has just come up may fail at once. Its agent's clock may be ahead. */
-export function isSteady({ isHealthy, since }: Task, now: number, seconds: number): boolean {
-  return isHealthy && (since > now + 1 || now - since >= seconds);
+/** Whether a task has been healthy for some seconds. One that has just come up may fail at once, and so may a canary. Its agent's clock may be ahead. */
+export function isSteady({ isHealthy, canary, since }: Task, now: number, seconds: number): boolean {
+  return isHealthy && !canary && (since > now + 1 || now - since >= seconds);
 }
 
 /** The view without the tasks and frameworks of other services, if one is named. */

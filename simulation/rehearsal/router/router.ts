@@ -11,7 +11,7 @@ import { NO_HTTP2 } from "./advice";
 import { isLoggedIn, leavesPath, redirectOf } from "./changes";
 import { forward, hasBody } from "./forward";
 import { Holds } from "./holds";
-import { findRoute, isAmbiguous, parseRoutes, type Route, targetsOf } from "./routes";
+import { drawnCanary, findRoute, isAmbiguous, parseRoutes, type Route, targetsOf } from "./routes";
 import {
   CONFIGURATION_HEADER,
   NO_ROUTE_HEADER,
@@ -158,7 +158,12 @@ export class Router {
       String(headers["x-forwarded-for"] ?? ""),
       configuration.proxies,
     );
-    const passage = { id: randomUUID(), client, backend: route ? `${route.task}:0:0` : "none", server: "-" };
+    const passage = {
+      id: randomUUID(),
+      client,
+      backend: route ? `${route.task}:${route.port ?? 0}:0` : "none",
+      server: "-",
+    };
     response.setHeader(REQUEST_ID_HEADER, passage.id);
     if (route?.requestLog !== false) this.log?.watch(request, response, passage);
     if (isAmbiguous(routes, host, url) || (route && leavesPath(route, url)))
@@ -220,7 +225,8 @@ export class Router {
     const targets = await this.holds.targets(route.task, (replicas) => targetsOf(route, routes, replicas));
     if (response.destroyed) return;
     const first = this.nextReplica++ % targets.length;
-    for (const target of [...targets.slice(first), ...targets.slice(0, first)]) {
+    const canary = drawnCanary(route, this.read("copies") ?? "");
+    for (const target of [...canary, ...targets.slice(first), ...targets.slice(0, first)]) {
       const socket = this.dial(...target);
       passage.server = target[0];
       const start = performance.now();

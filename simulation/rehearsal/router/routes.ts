@@ -101,3 +101,11 @@ export function targetsOf({ task, port }: Route, routes: readonly Route[], repli
     },
   );
 }
+
+/** A replica of the route's canary, for its share of the requests. @param replicas has lines `SERVICE:PORT tries PERCENT,TARGET,…` */
+export function drawnCanary({ task, port }: Route, replicas: string): Target[] {
+  const line = new RegExp(`^${task}:${port} tries (.*)$`, "m").exec(replicas)?.[1];
+  const [percent, ...targets] = line?.split(",") ?? [];
+  const [address, own] = targets[Math.floor(Math.random() * targets.length)]?.split(":") ?? [];
+  return address !== undefined && Math.random() * 100 < Number(percent) ? [[address, Number(own)]] : [];
+}

@@ -12,6 +12,7 @@ import { LauncherMachine } from "../../../launcher/simulation/launcher-machine";
 import type { Agent } from "../../../launcher/simulation/mesos/agent";
 import { Cluster } from "../../../launcher/simulation/mesos/cluster";
 import type { Task, Witness } from "../../../launcher/simulation/mesos/task";
+import { Router } from "../../../launcher/simulation/router";
 import type { World } from "../../../launcher/simulation/world/world";
 import type { Answer, Replica, Visitor } from "../ground";
 import {
@@ -40,6 +41,7 @@ export class Server implements Witness {
   private readonly cluster: Cluster;
   private readonly master: LauncherMachine;
   private readonly agent: Agent;
+  private readonly router: Router;
 
   private readonly variables = new WeakMap<Task, Record<string, string>>();
 
@@ -57,6 +59,9 @@ export class Server implements Witness {
     disk.put(`${PATHS.router}/lib/router.sh`, "");
     disk.put(`${PATHS.routerSettings}/secret`, "0".repeat(64));
     disk.put(`${PATHS.routerSettings}/settings.json`, JSON.stringify({ scaledGroups: [GROUP] }));
+    this.router = new Router(this.cluster, [this.master], (task) =>
+      this.variablesOf(task).FLAKY !== undefined && world.random.chance(0.2) ? 500 : 200,
+    );
   }
 
   public launched(): void {}
@@ -86,13 +91,14 @@ export class Server implements Witness {
             ...(service === "web" && {
               release: Number(this.variablesOf(task).RELEASE),
               version: this.images.get(task.version)?.version,
+              isFlaky: this.variablesOf(task).FLAKY !== undefined,
             }),
           })),
       ),
     );
   }
 
-  /** The router has the routes that the launcher publishes, and sends a request to the newest replica that serves. */
+  /** The router has the routes that the launcher publishes, and sends a request to a canary, or to the newest other replica that serves. */
   public visit(environment: Environment, { password, isOutside }: Visitor, record?: string): Answer {
     const routes = parseRoutes(routeLines((this.master.daemon as HostProcess).host).join("\n"));
     const route = findRoute(routes, hostOf(environment), "/");
@@ -101,9 +107,11 @@ export class Server implements Witness {
     if (route.login !== undefined && route.login !== (password && loginOf("admin", passwordText(password))))
       return { status: 401 };
     const serving = this.replicas().filter((one) => one.serves && one.environment === environment);
+    const { canaries, percent } = this.router.targetsOf(nameIn(environment, "web"));
+    const isTried = canaries.some(({ serves }) => serves) && this.world.random.chance(percent / 100);
     const web = serving.findLast(({ task }) => {
       const line = `${task.id.service} address ${this.variablesOf(task).PORT} ${task.id.replica}`;
-      return targetsOf(route, routes, line).length > 0;
+      return canaries.includes(task) === isTried && targetsOf(route, routes, line).length > 0;
     });
     if (web === undefined) return { status: 503 };
     const isStored = record !== undefined && serving.some(({ service }) => service === "store");

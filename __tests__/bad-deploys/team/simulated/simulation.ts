@@ -22,6 +22,7 @@ import { type Provision, Terraform } from "./terraform";
 const PACE: Pace = {
   deploys: 30,
   destroys: 3,
+  canaries: 0.25,
   defaultTimeoutChance: 0.5,
   longestRunSec: 1500,
   longestPauseSec: 20,

@@ -39,6 +39,12 @@ it("shows a replica once, with its newest definition, and that it has not been h
   ]);
 });
 
+it("shows a canary in progress", () => {
+  const canary = "canary for 20 s: 0 of 21 requests failed, old version 1 of 190";
+
+  expect(statusLines([{ ...replica(RUNNING), canary }])).toContain(`web: ${canary}`);
+});
+
 it("names the services that were rolled back, once for each cause", () => {
   const web = { ...replica(RUNNING), rolled_back: "db has failed" };
   const others = [{ task: "web-2-20260101000000" }, { task: "db-1-20260101000000", service: "db" }];

@@ -185,7 +185,7 @@ export class Executor {
     const { state, source = "SOURCE_EXECUTOR" } = update;
     const container =
       source === "SOURCE_EXECUTOR"
-        ? { address: "10.32.0.2", network: networksOf(known.info)[0], pid: 1 }
+        ? { address: task.address, network: networksOf(known.info)[0], pid: 1 }
         : undefined;
     const status = { ...update, source, container, at: agent.machine.now() };
     const health = status.healthy === undefined ? "" : status.healthy ? ", healthy" : ", unhealthy";

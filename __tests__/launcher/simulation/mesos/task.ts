@@ -17,6 +17,7 @@ export class Task {
   public readonly framework: string;
   /** The tag of its image. It is `good`, `slow`, `ending`, `missing`, `crashing`, `unhealthy`, `sick` or `plain`, and a number. */
   public readonly version: string;
+  public readonly address: string;
   public readonly volumes: readonly string[];
   public readonly isRun: boolean;
   /** Whether the command `run` has started it. Its `id` is then made up. */
@@ -50,6 +51,8 @@ export class Task {
     this.id = id;
     this.info = info as TaskInfo;
     this.framework = framework;
+    const number = ++agent.world.addresses;
+    this.address = `10.32.${(number >> 8) & 255}.${number & 255}`;
     this.version = imageNameOf(info)?.split(":")[1] ?? "good";
     if (this.version.startsWith("missing")) this.obstacle = MESSAGES.notInRegistry;
     this.volumes = usedVolumes(amountsJson(resources) as Amounts);

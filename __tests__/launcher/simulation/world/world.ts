@@ -29,6 +29,8 @@ export class World {
   public web: Web = async () => ({ ok: false, text: "no network" });
   /** Time from the reading of secrets in AWS until their task can be launched. */
   public secretsSec = 0.01;
+  /** The number of addresses that tasks have got. */
+  public addresses = 0;
   /** A binary heap. */
   private readonly timers: Timer[] = [];
   private count = 0;

@@ -9,6 +9,7 @@ import type {
 } from "../../../../machines/protocol/requests/deploys";
 import type { ServiceWait, WaitEvent, WaitResult } from "../../../../machines/protocol/requests/waits";
 import { type Launchers, Reported } from "./launchers";
+import { WaitProgress } from "./wait-progress";
 
 type FailedWait = WaitResult & {
   readonly outcome: "failed" | "unfinished";
@@ -65,10 +66,10 @@ export class ProvisionerUpdate {
         text: `${name} was rolled back by the last deploy, and gets its new version again`,
       });
     const lines: string[] = [];
-    const onEvent = ({ kind, text }: WaitEvent): void =>
-      kind === "no-room"
-        ? launchers.report({ text, isRoutine: true, lacksRoom: true })
-        : void lines.push(text);
+    const onEvent = (event: WaitEvent): void =>
+      event.kind === "no-room" || event.kind === "canary"
+        ? launchers.report(new WaitProgress().eventOf(event))
+        : void lines.push(event.text);
     const result = await launchers.any(
       "await-update",
       { name, limitSec, isStartEnough },

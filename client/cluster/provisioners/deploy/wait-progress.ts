@@ -13,6 +13,7 @@ export class WaitProgress {
     if (event.kind === "replica") return this.ofReplica(event);
     if (event.kind === "uncertified")
       return { text, uncertified: { host: event.host, reason: event.reason } };
+    if (event.kind === "canary") return { text, step: event.phase, isRoutine: event.phase !== undefined };
     if (event.kind === "no-room") return { text, isRoutine: true, lacksRoom: true };
     const awaitsRouters = event.kind === "stable" && event.awaitsRouters;
     return { text, isRoutine: true, step: awaitsRouters ? "waiting for the routers" : undefined };

@@ -2,6 +2,7 @@ import type { UpdateWait } from "../../../protocol/requests/deploys";
 import type { ServiceWait, WaitEvent, WaitResult } from "../../../protocol/requests/waits";
 import type { Task, View } from "../../../runtime/model/view";
 import type { Host } from "../../../runtime/system/ports";
+import { AwaitedCanary } from "../../canary/awaited";
 import { runsElsewhere } from "../../completions/rules";
 import { leftDownFile } from "../../hand-over/files";
 import { readCompletion } from "../../model/completion";
@@ -91,8 +92,10 @@ async function untilServed(
   if (context.files.read(leftDownFile(context, name)) === `${all[0]?.declaredAt}`) return "left-down";
   const update = new AwaitedUpdate(context, service, wait);
   const proven = takeProvenMark(context, service);
+  const canary = new AwaitedCanary(context, service, wait.generation !== undefined, emit);
   const stableSec = await new Wait(context, name, all, wait.limitSec, update, proven, emit).untilStarted(
     onLook,
+    canary,
   );
   const isRouted = wanted.length > 0 && wantedRoutes(context, name).routes !== undefined;
   if (stableSec !== undefined)
@@ -158,7 +161,7 @@ class Wait {
   }
 
   /** Returns for how long it has watched the tasks run; undefined if they ran from the start. */
-  public async untilStarted(onLook: () => void): Promise<number | undefined> {
+  public async untilStarted(onLook: () => void, canary: AwaitedCanary): Promise<number | undefined> {
     const { context, name } = this;
     const { clock, launcher } = context;
     const stability = new Stability(this.stableSec);
@@ -169,6 +172,7 @@ class Wait {
     for (let isFirst = true; ; isFirst = false) {
       onLook();
       this.update.requireOngoing(this.proven.length > 0);
+      deadline = canary.extended(deadline, view, this.timeoutSec);
       const scale = readScale(context, name);
       // A colleague has scaled it up meanwhile.
       if (scale && scale.replicas > this.all.length) this.all = readService(context, name).wanted;

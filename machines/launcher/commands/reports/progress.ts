@@ -83,7 +83,7 @@ export function progressOf(
           ),
     since: healthy.reduce((last, { since }) => Math.max(last, since), 0),
     startedAt: healthy.reduce((last, { startedAt }) => Math.max(last, startedAt), 0),
-    isNear: healthy.length + completed.size === wanted.length,
+    isNear: healthy.filter(({ canary }) => !canary).length + completed.size === wanted.length,
     surplus: [...tasksOf.values()].flat(),
   };
 }
@@ -93,6 +93,7 @@ function lackOf(found: Task | undefined, all: readonly Task[]): Standing | undef
   const state = STATES[found.state] ?? "other";
   if (!found.isHealthy)
     return { state, text: `is ${found.state}${state === "unhealthy" ? " and not healthy" : ""}` };
+  if (found.canary) return { state: "canary", text: "gets a share of the requests as a canary" };
   const other = all.find((task) => task !== found);
   return other && { state: "replacing", text: `runs, but ${other.id} is still there` };
 }

@@ -5,6 +5,8 @@ import type { MasterState } from "../../../runtime/model/mesos-json";
 import { NO_LEADER, type View, viewOf } from "../../../runtime/model/view";
 import type { Host } from "../../../runtime/system/ports";
 import { type Handler, Refusal } from "../../api/handler";
+import { blockingCanary } from "../../canary/record";
+import { outcomeText } from "../../canary/text";
 import { decisionText, isStandby } from "../../model/decision";
 import { type Attempt, attemptsIn } from "../../model/attempts";
 import {
@@ -69,6 +71,7 @@ export async function statusOf(
   const replicas: ReplicaStatus[] = [];
   for (const service of services) {
     const [protection, cause] = [readPolicy(host, service.name)?.mode, rollbackCause(host, service)];
+    const canary = blockingCanary(host, service);
     for (const task of service.installed) {
       const record = readRecord(host, task.id);
       // Mesos lists a task until its end is acknowledged.
@@ -91,6 +94,7 @@ export async function statusOf(
           : undefined,
         protection,
         rolled_back: cause,
+        canary: canary?.version === task.hash ? outcomeText(canary) : undefined,
         refused:
           task === service.installed[0] ? refusals.get(service.name)?.map(({ text }) => text) : undefined,
         mesos,

@@ -4,6 +4,7 @@ import { type TaskSpec, versionOf } from "../../../../lib/contracts/task-spec";
 import { MOST_REPLICAS, parseJson, type TaskInfo, volumeResources } from "../../../runtime/model/definition";
 import type { Host } from "../../../runtime/system/ports";
 import type { Handler } from "../../api/handler";
+import { beginCanary, requireRequestLog } from "../../canary/record";
 import { handOverFile, leftDownFile } from "../../hand-over/files";
 import { preserveState, preservedState, staysDown, takeOverRoutes } from "../../hand-over/services";
 import { withCommit } from "../../model/commit-variable";
@@ -67,7 +68,8 @@ async function install(
   generation: number,
   options: ServiceOptions,
 ): Promise<void> {
-  const { replicas, autoscaling } = requireSpec(name, upload);
+  const { replicas, autoscaling, canary } = requireSpec(name, upload);
+  if (canary !== undefined) requireRequestLog(context, name);
   await giveUpJob(context, name, options.owner);
   const service = readService(context, name);
   if (options.staysStopped && service.wanted.length > 0 && !service.isStopped)
@@ -101,6 +103,7 @@ async function install(
     await retainOldVersion(context, service, desired, declared, autoscaling !== undefined);
   const needsImageCheck = (await passesImageCheck(context, service, desired[0]?.hash)) || undefined;
   noteUpdate(context, service, generation, desired[0]?.hash, { ...options, needsImageCheck });
+  beginCanary(context, service, { generation, version: desired[0]?.hash ?? "", policy: canary });
   if (!options.staysStopped) await offerVersion(context, service, desired, routes);
   installPin(context, name, pin);
   if (options.staysStopped && !service.isStopped)

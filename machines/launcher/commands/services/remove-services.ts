@@ -2,6 +2,7 @@ import type { Host } from "../../../runtime/system/ports";
 import { handOverFile } from "../../hand-over/files";
 import { jobFile } from "../../jobs/job-files";
 import { amendmentFile } from "../../model/amendment";
+import { canaryFile } from "../../canary/record";
 import { readService, servedFile, type Service } from "../../model/declared";
 import { noteRemoval, versionOf } from "../../model/removals";
 import { scaleFile } from "../../model/scale";
@@ -128,6 +129,7 @@ async function forget(context: Context, name: string): Promise<void> {
     scaleFile,
     servedFile,
     updateFile,
+    canaryFile,
   ])
     context.files.remove(fileOf(context, name));
   pruneArchives(context, name);

@@ -129,10 +129,15 @@ function retainedForNow(context: Context, service: Service, view: View): (task: 
   return ({ id, replica, hash }) => serving.has(`${replica} ${hash}`) || spare.has(id);
 }
 
-/** Whether a task may serve. That includes those of an agent that does not answer, for example while its process restarts. */
-function servingIn({ agents }: View): (task: Task) => boolean {
+/**
+ * Whether a task may serve. That includes those of an agent that does not answer, for example while its process restarts. A canary
+ * must go with its update, or it would get all requests.
+ */
+function servingIn({ agents, tasks }: View): (task: Task) => boolean {
   const silent = new Set(agents.filter(({ isReachable }) => !isReachable).map(({ id }) => id));
-  return ({ isHealthy, agent, isFill }) => (isHealthy || silent.has(agent)) && !isFill;
+  const hasProven = tasks.some(({ isHealthy, canary }) => isHealthy && !canary);
+  return ({ isHealthy, agent, isFill, canary }) =>
+    (isHealthy || silent.has(agent)) && !isFill && !(canary && hasProven);
 }
 
 /**

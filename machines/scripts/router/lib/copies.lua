@@ -7,6 +7,7 @@
 -- through the server "direct".
 --
 -- While a task restarts on purpose, the action "hold" lets its requests wait until a replica listens. Nothing of them is sent before.
+-- The same action sends a share of the requests to the canary of a task, through the server "direct".
 --
 -- The same file has the marks of the networks of clients, for blocks and maintenance. They go into a map of HAProxy.
 local RUN = "/run/mesos-router/"
@@ -29,14 +30,15 @@ local function read(name)
   return text
 end
 
-local latest = { replicas = {}, holds = {}, held = "/", networks = {} }
+local latest = { replicas = {}, holds = {}, canaries = {}, held = "/", networks = {} }
 
--- The agent's files: their "id" and "time", by task its "replicas" as text and its hold, and the "held" tasks between slashes.
+-- The agent's files: their "id" and "time", by task its "replicas" as text, its hold and its canaries by port, and between slashes
+-- the "held" tasks, whose requests go through the action "hold".
 local function read_latest()
   local before = latest
   local its_time, id = (read("state") or ""):match("^(%d+) (%S+)\n")
   if not id or (id == latest.id and its_time == latest.time) then return latest end
-  local text, new = read("copies") or "", { id = id, time = its_time, replicas = {}, holds = {}, held = "/", networks = {} }
+  local text, new = read("copies") or "", { id = id, time = its_time, replicas = {}, holds = {}, canaries = {}, held = "/", networks = {} }
   -- Without "%f", Lua would try each letter of a long list of marks as the start of a name, and so stall HAProxy for seconds.
   for name, replica in text:gmatch("%f[%g](%S+) (%S+ %S+) %S+\n") do
     new.replicas[name] = (new.replicas[name] or "") .. replica .. "\n"
@@ -46,6 +48,12 @@ local function read_latest()
     if hold.ends ~= tonumber(ends) then hold = { ends = tonumber(ends), waiting = 0 } end
     if new.replicas[name] ~= latest.replicas[name] or not hold.probes then hold.probes = {} end
     new.holds[name], new.held = hold, new.held .. name .. "/"
+  end
+  for name, port, percent, list in text:gmatch("%f[%g](%S+):(%d+) tries ([%d.]+)(%S+)\n") do
+    local canary = { percent = tonumber(percent) }
+    for target in list:gmatch("[^,]+") do table.insert(canary, target) end
+    new.canaries[name], new.held = new.canaries[name] or {}, new.held .. name .. "/"
+    new.canaries[name][port] = canary
   end
   for network, marks in text:gmatch("%f[%g](%S+) gets (%S+)\n") do table.insert(new.networks, { network, marks }) end
   if latest ~= before then return read_latest() end -- HAProxy has interrupted an action, and newer files may have been read since
@@ -214,7 +222,14 @@ end
 -- HAProxy may drop an action whose client has gone. That request then counts as waiting until its hold ends.
 core.register_action("hold", { "http-req" }, function(txn)
   local name, port = txn.f:be_name():match("^(.+):(%d+):")
-  local listed = latest.holds[name]
+  local listed, canaries = latest.holds[name], latest.canaries[name]
+  local canary = canaries and canaries[port]
+  -- At random, because the masters' test relies on that. In turns, every tenth request might be for the same page.
+  if canary and math.random() * 100 < canary.percent then
+    txn:set_var("txn.copy", canary[math.random(#canary)])
+    return
+  end
+  if canaries and not listed then return end
   -- Without a launcher, a hold stays listed after its end. The backend's servers then take over, as they avoid a dead replica.
   if listed and os.time() >= listed.ends then return end
   local target, hold = target_or_hold(name, port)
