@@ -67,6 +67,7 @@ export { TaskSecret } from "./task/properties/task-secret";
 export { TaskVolume } from "./task/properties/task-volume";
 export { UpdateStrategy } from "./task/properties/update-strategy";
 export { AnyVolumeProps } from "./cluster/add-volume";
+export { DataCopyJob, DataCopyPolicy, DataCopyPolicyProps } from "./cluster/environments/data-copy-policy";
 export { Environment, EnvironmentProps, IEnvironmentCluster } from "./cluster/environments/environment";
 export { ClusterVolumeProps, Volume } from "./cluster/volume";
 export { VolumeBackup } from "./workloads/jobs/volume-backup";

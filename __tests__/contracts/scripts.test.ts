@@ -35,7 +35,7 @@ describe("a script that repeats a value of the TypeScript code", () => {
     ["machines/rootfs/host/opt/cdktf-mesos/bin/remove-node", `rm -r ${NODE_JS_FOLDER};`],
     ["machines/scripts/volumes/bin/volumes", VOLUME_CLAIMS.replace("/etc/cdktf-mesos", "CLAIMS=$NODE_ETC")],
     [`${AGENT}/bin/prepare-agent`, `UNWALLED=${UNWALLED_FILE}\n`],
-    ["cli/commands/exec/bin/enter-task", `"${ROLES_FOLDER}/`],
+    ["client/cluster/bin/enter-task", `"${ROLES_FOLDER}/`],
     [`${UNITS}/mesos-network.service`, ROLES_FOLDER.replace("/run/", " ")],
     [`${ROUTER}/router.sh`, `ROUTER_STATE_PATH=${STATE_PATH}\n`],
     [`${ROUTER}/copies.lua`, `MOST_HELD = ${MOST_HELD} `],

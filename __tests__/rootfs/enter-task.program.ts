@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { START_VARIABLE } from "../../lib/contracts/container-spec";
 import { temporaryDirectory } from "../simulation/rehearsal/support";
 
-const SCRIPT = readFileSync(join(__dirname, "../../cli/commands/exec/bin/enter-task"), "utf8");
+const SCRIPT = readFileSync(join(__dirname, "../../client/cluster/bin/enter-task"), "utf8");
 
 const SUPERVISOR = join(__dirname, "../../machines/rootfs/agent/opt/cdktf-mesos/images/bin/supervise-task");
 

@@ -14,7 +14,7 @@ import type { TaskInfo } from "../../simulation/mesos/task-info";
 import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 const REPOSITORY = join(__dirname, "../..");
-const ENTER_TASK = fs.readFileSync(join(REPOSITORY, "cli/commands/exec/bin/enter-task"), "utf8");
+const ENTER_TASK = fs.readFileSync(join(REPOSITORY, "client/cluster/bin/enter-task"), "utf8");
 const ADDRESS = "10.32.0.7";
 const AGENT = `mount -t tmpfs tmpfs /run; ip link set lo up; ip address add ${ADDRESS} dev lo; exec "$@" >>stdout 2>&1`;
 /** Like `gosu app`. */

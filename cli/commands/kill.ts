@@ -16,7 +16,7 @@ import { parser } from "../command-line/parsers";
 import { COMMAND, print, warn } from "../../client/terminal/print";
 import { SIGNALS } from "../../lib/contracts/signals";
 import { loginHost } from "./exec/chosen-replicas";
-import { enterTaskLine } from "./exec/enter-task";
+import { enterTaskLine } from "../../client/cluster/containers/enter-task";
 import { stop } from "./stop";
 import { recordChange } from "../../client/cluster/releases/record";
 

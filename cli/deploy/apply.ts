@@ -37,14 +37,19 @@ export async function confirm(
   { autoApprove }: ApplyOptions,
   signal: AbortSignal,
 ): Promise<void> {
-  if (autoApprove) return;
+  if (autoApprove || /^y(es)?$/i.test(await answerTo(`${question} (yes/no)`, signal))) return;
+  throw new Error("not confirmed, so this plan was not applied");
+}
+
+/** The line that the user types; empty if the input ends. */
+export async function answerTo(question: string, signal: AbortSignal): Promise<string> {
   // not as a terminal, so that Ctrl-C stays a signal
   const lines = createInterface({ input: process.stdin, output: process.stderr, terminal: false });
   const closed = new Promise<string>((resolve) => lines.once("close", () => resolve("")));
-  const answer = await Promise.race([lines.question(`\n${question} (yes/no) `, { signal }), closed]).finally(
-    () => lines.close(),
+  const answer = await Promise.race([lines.question(`\n${question} `, { signal }), closed]).finally(() =>
+    lines.close(),
   );
-  if (!/^y(es)?$/i.test(answer.trim())) throw new Error("not confirmed, so this plan was not applied");
+  return answer.trim();
 }
 
 /**

@@ -33,6 +33,8 @@ export interface DeployOptions extends ApplyOptions, PlanOptions {
   readonly forRun?: boolean;
   /** For a command that has asked already: whether a plan goes beyond what the user has confirmed. */
   readonly needsQuestion?: (planned: PlannedStack) => boolean;
+  /** Whether a plan that needs no question is not shown either. */
+  readonly showsOnlyQuestions?: boolean;
 }
 
 /**
@@ -100,8 +102,7 @@ export async function deployStacks(
   const { signal } = session.stop;
   if (options.migrateState) await moveStates(runners, true, signal);
   const known = await prepareAll(runners, signal);
-  const results = new Results(session, runners);
-  const capacity = new JobCapacity();
+  const [results, capacity] = [new Results(session, runners), new JobCapacity()];
   const hear = (line: string): void => [results, capacity].forEach((one) => one.hear(line));
   const planner = new StackPlanner(session, choice, options);
   const early = planEarly(planner, known, signal);
@@ -109,7 +110,8 @@ export async function deployStacks(
     if (planned.plan === undefined) return deployUnchanged(planned, options, signal);
     const actions: PlanActions = {
       approve: async (part) => {
-        await showPlan(part, options, planner.moves.queryOnce);
+        if (!options.showsOnlyQuestions || needsQuestion(part, options))
+          await showPlan(part, options, planner.moves.queryOnce);
         await early.drop();
         if (part.origin?.refusal !== undefined) throw new Error(part.origin.refusal);
         if (options.forRun) refuseMoreThanTasks(part, commandLine(names, options));

@@ -31,6 +31,8 @@ export interface PlanOptions extends PromotionOptions {
   readonly repair?: boolean;
   /** False with `--no-start`. */
   readonly start?: boolean;
+  /** With that: whether unchanged services and jobs are installed too, so that the next deploy starts them and repeats the jobs. */
+  readonly reinstalls?: boolean;
 }
 
 /** Plans the stacks of one command. */
@@ -59,8 +61,9 @@ export class StackPlanner {
     if (this.options.start !== false) this.moves.prefetch(runner);
     if (this.isPart(runner)) {
       const lenient = withoutRefusals(runner.template);
-      if (lenient === undefined) return runner.plan(false, signal);
-      return { ...(await runner.planVariant(lenient, {}, signal)), template: runner.template };
+      const replaced = this.reinstalled(runner);
+      if (lenient === undefined) return runner.plan(false, signal, [], replaced);
+      return { ...(await runner.planVariant(lenient, { replaced }, signal)), template: runner.template };
     }
     const planned = await runner.plan(false, signal, [], this.repaired(runner));
     oldFormats().refuseRenamedCluster(planned.plan);
@@ -78,7 +81,8 @@ export class StackPlanner {
     const named = tasks.all.filter(({ name }) => names?.includes(name) ?? true);
     let included = withAwaited(tasks, named);
     if (this.options.start === false) {
-      const part = await planUnstarted(runner, { planned, changes, tasks, included }, session.stop.signal);
+      const whole = { planned, changes, tasks, included };
+      const part = await planUnstarted(runner, whole, this.reinstalled(runner), session.stop.signal);
       return { ...part, origin: await plannedCommits(part, included) };
     }
     const awaited = included.slice(named.length).filter(({ run }) => run !== undefined);
@@ -116,6 +120,12 @@ export class StackPlanner {
       pins: pulled.flatMap((one) => one.pins),
       notes: [last, ...pulled].flatMap((one) => one.notes ?? []).concat(ofDatabases),
     };
+  }
+
+  /** A job runs again if it gets a new `Version`. */
+  private reinstalled({ template }: StackRunner): string[] {
+    const { all = [] } = this.options.reinstalls ? tasksOf(resourcesOf(template)) : {};
+    return all.map(({ version, resource }) => (version ?? resource).address);
   }
 
   private repaired({ template }: StackRunner): string[] {

@@ -56,7 +56,7 @@ export interface Session {
 export async function inSession(
   names: readonly string[],
   options: SessionOptions & OwnOptions,
-  afterStop: string,
+  afterStop: string | (() => string),
   work: (session: Session) => Promise<void>,
 ): Promise<void> {
   const project = process.cwd();
@@ -99,7 +99,7 @@ export async function inSession(
     endChanges();
   } catch (error) {
     if (!isMereInterrupt(stop.signal, error)) throw explained(error, { project, names, options });
-    progress(afterStop);
+    progress(typeof afterStop === "string" ? afterStop : afterStop());
     process.exitCode = stop.exitCode;
   } finally {
     for (const runner of runners.values()) runner.discardPlan();

@@ -37,7 +37,7 @@ export function runOnce(
 ): Promise<RunEnding> {
   // Ctrl-C must not reach this ssh before the master has ended the task.
   const session = new Session(master, overSsh(cluster, { isDetached: true }));
-  const silenceSec = "service" in task ? SILENCE_SEC : undefined;
+  const silenceSec = "definition" in task ? undefined : SILENCE_SEC;
   return session
     .request("run-once", task, {
       onEvent,

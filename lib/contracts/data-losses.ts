@@ -122,9 +122,14 @@ function withWrittenDatabases(service: ServiceData, earlier: ServiceData | undef
   return { ...service, writtenDatabases: [...others, database] };
 }
 
-/** The value for `RECORD_KEY`: JSON in which Terraform finds no template, and no character to normalize. The order does not change it. */
-export function recordText(services: Iterable<ServiceData>): string {
-  return JSON.stringify({ services: [...services].sort((a, b) => (a.task < b.task ? -1 : 1)) }).replace(
+/**
+ * The value for `RECORD_KEY`: JSON in which Terraform finds no template, and no character to normalize. The order does not change it.
+ *
+ * @param copies the stack's `CopyPolicy`
+ */
+export function recordText(services: Iterable<ServiceData>, copies?: object): string {
+  const sorted = [...services].sort((a, b) => (a.task < b.task ? -1 : 1));
+  return JSON.stringify({ services: sorted, copies }).replace(
     /[$%#]|[^ -~]/g,
     (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`,
   );

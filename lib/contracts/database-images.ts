@@ -5,6 +5,9 @@ import { parseImageName } from "./image-name";
 /** The `program` of a `Database` whose versions are refused. */
 export const POSTGRESQL = "PostgreSQL";
 
+/** The programs whose copies get new passwords, and can be changed with `sql`. */
+export const SQL_PROGRAMS: readonly string[] = [POSTGRESQL, "MariaDB"];
+
 /** The facts about a container that show which database it runs. */
 export interface DatabaseImage {
   /** Of an image from a folder, that of its base image. */

@@ -1,5 +1,6 @@
 /** The masters keep a manifest for each stack. So the guard on data knows removed tasks, those of other stacks, and those of a lost state. */
 import { isNamesake } from "./claims";
+import type { CopyPolicy } from "./copy-policy";
 import type { ServiceData } from "./data-losses";
 import type { Owner } from "./owner";
 
@@ -18,6 +19,8 @@ export interface Manifest {
   readonly serial: number;
   /** The last entry of each service and job that the stack has ever deployed. */
   readonly services: readonly ServiceData[];
+  /** Absent if nobody may get a copy of their data. */
+  readonly copies?: CopyPolicy;
 }
 
 /**

@@ -23,5 +23,17 @@ export interface OneOffRequest {
   readonly fill?: "check" | "now";
 }
 
+/** A held container of a service for `deploy --data-from`. The service must have its image's entrypoint, unless this replaces it. */
+export interface CopyRequest extends Pick<OneOffRequest, "service" | "command" | "entrypoint"> {
+  /** The resources of the volumes, all of one agent, whose unpacked copy it gets. Its other volumes are read-only. */
+  readonly volumes: readonly string[];
+  /** @default that of the service */
+  readonly image?: string;
+  /** Whether it leaves the folders of its image's `VOLUME` to another container, which has locked them. */
+  readonly isClient?: boolean;
+  /** The host names that lead to 127.0.0.1. */
+  readonly localNames: readonly string[];
+}
+
 /** DNS name and host name of a one-off task. Under the name of its service, it would get that service's requests. */
 export const ONE_OFF_NAME = "cdktf-mesos-run";

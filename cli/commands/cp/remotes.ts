@@ -16,7 +16,7 @@ import { warn } from "../../../client/terminal/print";
 import { chosenReplicas, loginHost } from "../exec/chosen-replicas";
 import { composeVolumes, type Ends, stoppedView, type VolumeView, volumeView } from "./places";
 
-const SCRIPT = join(__dirname, "../exec/bin/enter-task");
+const SCRIPT = join(__dirname, "../../../client/cluster/bin/enter-task");
 
 /** The options that choose among replicas and volumes. */
 export interface Choice {

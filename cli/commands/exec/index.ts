@@ -10,7 +10,7 @@ import {
 import { wholeNumber } from "../../command-line/parsers";
 import { COMMAND } from "../../../client/terminal/print";
 import { chosenReplicas, loginHost } from "./chosen-replicas";
-import { enterTask } from "./enter-task";
+import { enterTask } from "../../../client/cluster/containers/enter-task";
 
 const SHELL = ["/bin/sh", "-c", "if command -v bash >/dev/null; then exec bash; else exec /bin/sh; fi"];
 

@@ -12,7 +12,7 @@ import { onHost, type RemoteRun } from "../../../client/cluster/ssh/run";
 import { SSH_COULD_NOT_CONNECT } from "../../../client/cluster/ssh/ssh-args";
 import { printable } from "../../../client/terminal/text";
 import type { CommandCheck } from "../../../machines/protocol/requests/reports";
-import { enterTaskLine } from "../exec/enter-task";
+import { enterTaskLine } from "../../../client/cluster/containers/enter-task";
 
 /** How much of the last line of a failed check is shown. */
 const SHOWN_CHARACTERS = 200;

@@ -6,10 +6,10 @@ import { findMachine } from "../../../client/cluster/nodes";
 import { newSignature } from "../../../client/cluster/releases/checkout";
 import { launchingMaster } from "../../../client/cluster/run-once";
 import { COMMAND, progress, warn } from "../../../client/terminal/print";
-import { enterTask, type Entry } from "../exec/enter-task";
+import { enterTask, type Entry } from "../../../client/cluster/containers/enter-task";
 import type { OneOffRequest } from "../../../machines/protocol/one-off-format";
 import { OneRun } from "./one-run";
-import { StartLines } from "./start-lines";
+import { StartLines } from "../../../client/cluster/containers/start-lines";
 
 type Request = Omit<OneOffRequest, "isHeld" | "fill">;
 type Session = Pick<Entry, "variables" | "hasTerminal">;

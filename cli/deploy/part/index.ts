@@ -41,6 +41,7 @@ export interface Whole {
 export async function planUnstarted(
   runner: StackRunner,
   whole: Whole,
+  replaced: readonly string[],
   signal: AbortSignal,
 ): Promise<DeployPlan> {
   const { planned, changes, tasks } = whole;
@@ -55,7 +56,7 @@ export async function planUnstarted(
   const suspended = uploadsUnder(live, planned.template, changes);
   const template = withoutStarts(planned.template, included, suspended);
   const idle = { planned: { ...planned, template }, changes, tasks, included, answers, starts: false };
-  const part = await planPart(runner, idle, [], signal);
+  const part = await planPart(runner, idle, replaced, signal);
   const outdated = whole.included.filter((one) => live.includes(one) && part.pending?.includes(one.name));
   return { ...part, notes: [...(part.notes ?? []), ...uploadNotes(suspended), ...oldVersionNotes(outdated)] };
 }

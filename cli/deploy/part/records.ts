@@ -1,4 +1,5 @@
 /** The state records where services keep their data, which variables they have, and who reaches them. A partial deploy checks and records only its own. */
+import { recordedPolicy } from "../../../lib/contracts/copy-policy";
 import { RECORD_KEY, recordedServices, recordText } from "../../../lib/contracts/data-losses";
 import {
   type Block,
@@ -26,7 +27,7 @@ export function withoutRefusals(whole: Template): Template | undefined {
 }
 
 /**
- * Keeps the entries of all other tasks in the record of data.
+ * Keeps the entries of all other tasks in the record of data, and the policy on copies.
  *
  * @param block that of any resource; it is changed if it is that record
  * @param names the tasks of its cluster that the deploy installs or removes
@@ -40,10 +41,11 @@ export function limitDataRecord(
 ): void {
   const declared = recordedServices(block.input);
   if (declared.length === 0) return;
-  const text = recordText([
+  const services = [
     ...declared.filter(({ task }) => names.includes(task)),
     ...recordedServices(before?.input).filter(({ task }) => !names.includes(task)),
-  ]);
+  ];
+  const text = recordText(services, recordedPolicy(before?.input));
   block.input = { ...(block.input as Block), [RECORD_KEY]: text };
   manifest.triggers_replace = { ...(manifest.triggers_replace as Block), hash: sha256(text) };
   changeProvisioners(manifest, ["check-manifest"], () => ({ only: names }));

@@ -1,4 +1,5 @@
 /** The records of data in a plan, which `lib/workloads/image-volumes/data-record.ts` declares. */
+import { type CopyPolicy, recordedPolicy } from "../../../lib/contracts/copy-policy";
 import {
   mountMoves,
   mountsOf,
@@ -10,7 +11,7 @@ import {
 import { COMMAND } from "../../../client/terminal/print";
 import type { DataRecords } from "../../../client/cluster/data-guard";
 import { oldFormats, type StoredRecord } from "../../../client/cluster/old-formats";
-import type { Change } from "./changes";
+import { type Change, isSame } from "./changes";
 import type { Summary } from "./summary";
 
 /** The records that exist after a plan, as far as the state knows them. */
@@ -58,4 +59,24 @@ export function abandonedFolders(changes: readonly Change[]): Summary["data"] {
       addresses: [],
     }));
   });
+}
+
+/** The changes of who may get a copy of the data, and of the jobs that run on it. */
+export function policyItems(changes: readonly Change[]): Summary["access"] {
+  return changes.flatMap(({ cluster, before, after }) => {
+    const [old, now] = [recordedPolicy(before?.input), recordedPolicy(after?.input)];
+    if (!after || isSame(old, now)) return [];
+    const jobs = isSame(old?.jobs ?? [], now?.jobs ?? []) ? "" : `; their jobs change, to ${jobsText(now)}`;
+    const detail = `may go to ${receiversText(now)}${jobs}`;
+    return { name: "copies of the data", cluster, action: "change", detail, addresses: [] } as const;
+  });
+}
+
+/** Like `staging, pr-*, production of blog-aws`. */
+export function receiversText({ environments = [], clusters = [] }: Partial<CopyPolicy> = {}): string {
+  return [...environments, ...clusters.map((name) => `production of ${name}`)].join(", ") || "nobody";
+}
+
+function jobsText({ jobs = [] }: Partial<CopyPolicy> = {}): string {
+  return jobs.map(({ task, sql }) => `${sql ? "SQL" : "a command"} in ${task}`).join(", ") || "none";
 }

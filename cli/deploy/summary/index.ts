@@ -8,7 +8,7 @@ import { accessItems } from "./access";
 import { type Change, changesOf } from "./changes";
 import { costOf } from "./cost";
 import { containerData, storedData } from "./data";
-import { abandonedFolders, movedFolders } from "./data-records";
+import { abandonedFolders, movedFolders, policyItems } from "./data-records";
 import type { DeclarationsByCluster } from "./declarations";
 import { exposureItems } from "./exposure";
 import { imageItems } from "./images";
@@ -77,7 +77,7 @@ export function summarize(
     jobs: jobItems(tasks),
     routes: routeItems(tasks, clusters),
     exposure: deployPlan.exposure ?? exposureItems(whole, tasks, clusters),
-    access: access ?? [...accessItems(changes, tasks), ...roleItems(changes, tasks)],
+    access: access ?? [...accessItems(changes, tasks), ...roleItems(changes, tasks), ...policyItems(whole)],
     images: imageItems(changes, knownImages, promoted),
     uploads,
     data: [

@@ -9,7 +9,7 @@ export interface Summary {
   readonly routes: readonly Item<"add" | "change" | "remove">[];
   /** The ways from outside that open, get other visitors or guards, or close. Named by their service, or `all stacks`. */
   readonly exposure: readonly Item<"add" | "change" | "remove">[];
-  /** Services and jobs whose protection, links, networks, `clusterAccess` or rights in AWS change. */
+  /** Services and jobs whose protection, links, networks, `clusterAccess` or rights in AWS change, and the `DataCopyPolicy`. */
   readonly access: readonly (Item<"change"> & {
     /** Set if the task loses a link, a network or another permission. */
     readonly removes?: true;

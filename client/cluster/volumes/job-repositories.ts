@@ -8,7 +8,7 @@ import { noneWithoutLauncher } from "../not-deployed";
 import { Interrupted, outputOf, ProgramError } from "../ssh/stream";
 import type { DeployedVolume } from "./deployed-volumes";
 import type { Repository } from "./restic";
-import { startVolumeData } from "./volume-data";
+import { isOneAgent, startVolumeData, unpack } from "./volume-data";
 
 /** The repository of each job that backs up a volume. */
 export async function jobRepositories(
@@ -34,18 +34,25 @@ function onAgent(cluster: DeployedCluster, { host }: DeployedVolume, command: Ba
   // The agent asks for the credentials of the job's IAM role by this name.
   variables.push({ name: "CDKTF_MESOS_BACKUP_JOB", value: command.hasRole ? command.arguments[3] : "" });
   const address = variables.find(({ name }) => name === "RESTIC_REPOSITORY")?.value ?? "the repository";
-  const run = async (...args: string[]): Promise<string> => {
+  async function* run(...args: string[]): AsyncGenerator<Buffer> {
     const script = startVolumeData(cluster, host, ...args);
     script.input.write(variables.map((one) => `${one.name}=${valueOf(one)}\0`).join(""));
-    return text(outputOf(script)).catch((error: ProgramError) => {
+    try {
+      yield* outputOf(script);
+    } catch (error) {
       if (error instanceof Interrupted) throw error;
-      throw new ProgramError(withoutSecrets(error.message, variables), error.exitCode);
-    });
-  };
+      const { message, exitCode } = error as ProgramError;
+      throw new ProgramError(withoutSecrets(message, variables), exitCode);
+    }
+  }
   return {
     title: `${address} of the job ${command.arguments[3]}`,
-    read: (...args) => run("restic", ...args),
-    unpack: async (_, volume, ...args) => void (await run("fetch", volume.folder, volume.operation, ...args)),
+    read: (...args) => text(run("restic", ...args)),
+    async unpack(target, volume, ...args) {
+      if (isOneAgent([cluster, host], [target, volume.host]))
+        await text(run("fetch", volume.folder, volume.operation, ...args));
+      else await unpack(target, volume, run("restic", ...args));
+    },
   };
 }
 

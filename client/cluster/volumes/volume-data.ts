@@ -35,6 +35,11 @@ export async function volumeData(cluster: DeployedCluster, host: string, ...args
   return (await text(outputOf(startVolumeData(cluster, host, ...args)))).trim();
 }
 
+/** Whether two hosts are the same agent. Behind two jump hosts, different machines may have one address. */
+export function isOneAgent(...both: readonly (readonly [DeployedCluster, host: string])[]): boolean {
+  return new Set(both.map(([{ name, bastion }, host]) => `${name} ${bastion?.host} ${host}`)).size === 1;
+}
+
 /** Starts the session that takes the lock of a volume. */
 export function startLockSession(
   cluster: DeployedCluster,
@@ -47,7 +52,7 @@ export function startLockSession(
 export function runLockedAction(
   cluster: DeployedCluster,
   { host, folder, operation }: LockedVolume,
-  action: "label" | "switch" | "switch-part" | "start-empty" | "finish" | "end-operation",
+  action: "label" | "leave-out" | "switch" | "switch-part" | "start-empty" | "finish" | "end-operation",
   ...args: string[]
 ): Promise<string> {
   return volumeData(cluster, host, action, folder, operation, ...args);
@@ -65,6 +70,26 @@ export async function identityOf(cluster: DeployedCluster, volume: DeployedVolum
 export async function listingOf(cluster: DeployedCluster, volume: DeployedVolume): Promise<Listing> {
   const [now, ...names] = (await volumeData(cluster, volume.host, "list", volume.folder)).split("\n");
   return { now: Number(now), names };
+}
+
+/** A file system of an agent. */
+export interface Disk {
+  /** Unique on that agent. */
+  readonly id: number;
+  readonly freeBytes: number;
+}
+
+/** The size of a volume's data, and the places for a copy of it. */
+export interface Measures {
+  readonly bytes: number;
+  readonly disk: Disk;
+  /** A backup makes its local copy here if that fits. For a folder, it is the same as `disk`. */
+  readonly agentDisk: Disk;
+}
+
+/** It reads the size of every file. */
+export async function measuresOf(cluster: DeployedCluster, volume: DeployedVolume): Promise<Measures> {
+  return JSON.parse(await volumeData(cluster, volume.host, "measure", volume.folder)) as Measures;
 }
 
 /** Unpacks a tar archive beside the data of a volume. The end of the lock removes it again, unless it has become the data. */
@@ -105,6 +130,21 @@ export async function switchData(
   if (subPath) return reportOld(volume, await runLockedAction(cluster, volume, "switch-part", subPath));
   const { old, mark = "" } = namesOfSwitch(await listingOf(cluster, volume), kind);
   return reportOld(volume, await runLockedAction(cluster, volume, "switch", to, old, mark));
+}
+
+/** Switches volumes to their unpacked data. Those of one agent change together, even if this command is killed. */
+export async function switchAll(cluster: DeployedCluster, volumes: readonly LockedVolume[]): Promise<void> {
+  const calls = new Map<string, string[]>();
+  for (const volume of volumes) {
+    const { old } = namesOfSwitch(await listingOf(cluster, volume));
+    calls.getOrInsert(volume.host, []).push(volume.folder, volume.operation, "incoming", old, "");
+  }
+  const printed = await Promise.all(
+    [...calls].map(([host, args]) => volumeData(cluster, host, "switch", ...args)),
+  );
+  const olds = printed.flatMap((lines) => lines.split("\n"));
+  for (const volume of volumes)
+    reportOld(volume, olds.find((old) => path.dirname(old) === volume.folder) ?? "");
 }
 
 /** Lets a volume that has lost its data start without any. */

@@ -1,5 +1,6 @@
 import { posix } from "node:path";
 import { Lazy } from "cdktf";
+import type { CopyPolicy } from "../../contracts/copy-policy";
 import { type DataMount, RECORD_KEY, recordText, type ServiceData } from "../../contracts/data-losses";
 import type { OfRecord } from "../../contracts/deploy-provisioners";
 import { sha256 } from "../../contracts/hash";
@@ -33,6 +34,9 @@ export class DataRecord extends TerraformData {
     return record;
   }
 
+  /** Set by the stack's `DataCopyPolicy`. */
+  public copies?: CopyPolicy;
+
   private readonly removals = new Set<TerraformData>();
   private readonly provisionerInput: OfRecord & Omit<Owner, "id">;
 
@@ -42,7 +46,7 @@ export class DataRecord extends TerraformData {
     public readonly services = new Map<string, ServiceData>(),
   ) {
     super(registry, ID, {});
-    const text = () => recordText(services.values());
+    const text = () => recordText(services.values(), this.copies);
     const record = { name: this.friendlyUniqueId, hash: Lazy.stringValue({ produce: () => sha256(text()) }) };
     this.provisionerInput = { stack: registry.owner.stack, project: registry.owner.project, record };
     const manifest = new TerraformData(registry, "Manifest", {

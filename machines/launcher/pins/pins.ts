@@ -66,7 +66,8 @@ export function pinned(host: Store, name: string, definition: TaskInfo, { agents
     : definition;
 }
 
-function withCachedImage(definition: TaskInfo, name: string, cached = true): TaskInfo {
+/** @param cached whether an agent that has an image of this name may use it, without asking its registry */
+export function withCachedImage(definition: TaskInfo, name: string, cached = true): TaskInfo {
   const { container } = definition;
   const image = { type: "DOCKER", cached, docker: { name } } as const;
   return { ...definition, container: { ...container, mesos: { ...container.mesos, image } } };

@@ -1,5 +1,5 @@
 /** Tasks that a user runs by hand. No launcher restarts them. */
-import type { OneOffRequest } from "../one-off-format";
+import type { CopyRequest, OneOffRequest } from "../one-off-format";
 
 /** Both take the lock that the launcher needs for each start. */
 export interface RunOnceRequests {
@@ -9,8 +9,10 @@ export interface RunOnceRequests {
   "suspend-starts": { params: Record<string, never>; event: "suspended"; result: undefined };
 }
 
-/** A command in a container like those of a service, or a whole definition for Mesos. */
-export type RunOnce = ({ readonly service: OneOffRequest } | { readonly definition: object }) & {
+/** A command in a container like those of a service, or a whole definition for Mesos. A launcher that knows no copies refuses `onCopy`. */
+export type RunOnce = (
+  { readonly service: OneOffRequest } | { readonly onCopy: CopyRequest } | { readonly definition: object }
+) & {
   /** After this many seconds, including the pull of the image, the task is ended. */
   readonly limitSec?: number;
   /** For the message to those whose operations must wait for it. */

@@ -4,7 +4,7 @@ import type { ReplicaStatus } from "../../../../client/cluster/replicas";
 import { ContainerCommand } from "../../../../cli/command-line/container-command";
 import { chosenReplicas } from "../../../../cli/commands/exec/chosen-replicas";
 import { entrypointArguments } from "../../../../cli/commands/run/entrypoint-arguments";
-import { StartLines } from "../../../../cli/commands/run/start-lines";
+import { StartLines } from "../../../../client/cluster/containers/start-lines";
 
 function parse(line: string): ContainerCommand {
   const [name, ...args] = line.split(" ");

@@ -1,5 +1,6 @@
 /** The guards of an apply, and the manifest that the masters get once those have passed. */
 import * as fs from "node:fs";
+import { recordedPolicy } from "../../../../lib/contracts/copy-policy";
 import {
   getsOtherVolume,
   isMovable,
@@ -8,11 +9,10 @@ import {
   dataFolderName,
   RECORD_KEY,
   recordedServices,
-  type ServiceData,
 } from "../../../../lib/contracts/data-losses";
 import type { DeployProvisionerInputs, OfRecord } from "../../../../lib/contracts/deploy-provisioners";
 import { sha256 } from "../../../../lib/contracts/hash";
-import { asWord } from "../../../../lib/contracts/manifest-format";
+import { asWord, type Manifest } from "../../../../lib/contracts/manifest-format";
 import type { Owner } from "../../../../lib/contracts/owner";
 import {
   type QueryAll,
@@ -34,6 +34,7 @@ import type { Launchers } from "./launchers";
 import { requireNewerCommit } from "./release";
 
 type Check = DeployProvisionerInputs["check-manifest"];
+type Records = DataRecords & Pick<Manifest, "copies">;
 
 /** Our commands check their plan, but may have missed the masters. So the provisioner before the tasks checks again; no other does. */
 export async function checkManifest(input: Check): Promise<void> {
@@ -65,7 +66,7 @@ export async function checkManifest(input: Check): Promise<void> {
 async function check(
   { stack, project, sources, record, deployedHash, only, owner }: Check,
   query: QueryAll = async () => [],
-): Promise<DataRecords | undefined> {
+): Promise<Records | undefined> {
   const warn = (text: string): void => report({ text: `WARNING: ${text}` });
   if (sources !== undefined) (await requireNewerCommit(query, { stack, sources })).forEach(warn);
   if (record === undefined || record.hash === deployedHash) return undefined;
@@ -89,7 +90,7 @@ async function check(
 async function storeManifest(
   launchers: Launchers,
   owner: Owner,
-  { earlier, before, after }: DataRecords,
+  { earlier, before, after, copies }: Records,
   only: Check["only"],
 ): Promise<void> {
   // An environment uses production's launcher, which may be too old for manifests. The state then decides alone.
@@ -98,25 +99,28 @@ async function storeManifest(
     .catch((error: LauncherError) => (error.code === "bad-request" ? undefined : Promise.reject(error)));
   if (responses === undefined) return;
   const entries = [...earlier, ...before, ...after.filter(({ task }) => only?.includes(task) ?? true)];
-  await launchers.all("store-manifest", { manifest: nextManifest(responses.flat(), owner, entries) });
+  await launchers.all("store-manifest", {
+    manifest: { ...nextManifest(responses.flat(), owner, entries), copies },
+  });
 }
 
-async function storedRecords(record: OfRecord["record"]): Promise<DataRecords> {
-  const all = await pullState();
+async function storedRecords(record: OfRecord["record"]): Promise<Records> {
+  const [all, declared] = [await pullState(), declaredInput(record)];
   const address = `terraform_data.${record.name}`;
   const own = all.find((one) => one.address === address) ?? { address };
   return {
     before: recordedServices(own.input),
-    after: declaredServices(record),
+    after: recordedServices(declared),
+    copies: recordedPolicy(declared),
     earlier: oldFormats().formerServices(own, all),
   };
 }
 
-function declaredServices({ name, hash }: OfRecord["record"]): ServiceData[] {
+function declaredInput({ name, hash }: OfRecord["record"]): unknown {
   const { resource } = JSON.parse(fs.readFileSync("cdk.tf.json", "utf8")) as {
     resource?: { terraform_data?: Record<string, { input?: Record<string, string> } | undefined> };
   };
   const input = resource?.terraform_data?.[name]?.input;
-  if (sha256(input?.[RECORD_KEY] ?? "") === hash) return recordedServices(input);
+  if (sha256(input?.[RECORD_KEY] ?? "") === hash) return input;
   throw new Error("another synth has changed the stack since this plan was made; plan again, and apply that");
 }

@@ -2,6 +2,7 @@ import type { RunEnding, RunEvent, RunOnce } from "../../../protocol/requests/ru
 import { offersLock } from "../../../runtime/model/paths";
 import type { Handler } from "../../api/handler";
 import type { Context } from "../command";
+import { taskOnCopy } from "./on-copy";
 import { oneOffTask } from "./one-off-task";
 import { SingleRun } from "./single-run";
 
@@ -33,13 +34,10 @@ async function withOffers(
   const unlock = (): void => lock[Symbol.dispose]();
   try {
     const mayWait = context.clock.elapsed() - began < VOLUMES_SEC;
-    const task =
-      "service" in params
-        ? await oneOffTask(context, params.service, mayWait)
-        : { json: JSON.stringify(params.definition) };
+    const task = await taskOf(context, params, mayWait);
     if (task === "unfilled") return { kind: task };
     if (task !== "busy") {
-      const isHeld = "service" in params && params.service.isHeld;
+      const isHeld = "service" in params ? params.service.isHeld : "onCopy" in params;
       return await new SingleRun(context, task.json, { emit, submitted: unlock }).follow(
         isHeld,
         params.limitSec,
@@ -50,6 +48,13 @@ async function withOffers(
   }
   await context.clock.sleep(1);
   return undefined;
+}
+
+async function taskOf(context: Context, params: RunOnce, mayWait: boolean): ReturnType<typeof oneOffTask> {
+  if ("service" in params) return oneOffTask(context, params.service, mayWait);
+  return "onCopy" in params
+    ? taskOnCopy(context, params.onCopy)
+    : { json: JSON.stringify(params.definition) };
 }
 
 export const suspendStarts: Handler<"suspend-starts"> = {

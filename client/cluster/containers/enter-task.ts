@@ -4,17 +4,17 @@ import { once } from "node:events";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { text } from "node:stream/consumers";
-import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
-import { explainFailedSsh } from "../../../client/cluster/ssh/changed-host-key";
-import { endingErrors } from "../../../client/cluster/ssh/session";
-import { loginShellLine, outputLine } from "../../../client/cluster/ssh/login-shell";
-import { printOutput, streamOn } from "../../../client/cluster/ssh/stream";
-import { SSH_COULD_NOT_CONNECT, sshArgs } from "../../../client/cluster/ssh/ssh-args";
-import { COMMAND } from "../../../client/terminal/print";
+import type { DeployedCluster } from "../deployed-cluster";
+import { explainFailedSsh } from "../ssh/changed-host-key";
+import { endingErrors } from "../ssh/session";
+import { loginShellLine, outputLine } from "../ssh/login-shell";
+import { printOutput, streamOn } from "../ssh/stream";
+import { SSH_COULD_NOT_CONNECT, sshArgs } from "../ssh/ssh-args";
+import { COMMAND } from "../../terminal/print";
 import { shellWord } from "../../../lib/contracts/shell-word";
-import { onEndSignals } from "../../../client/terminal/interrupt";
+import { onEndSignals } from "../../terminal/interrupt";
 
-const SCRIPT = path.join(__dirname, "bin/enter-task");
+const SCRIPT = path.join(__dirname, "../bin/enter-task");
 
 /** How long variables wait on an agent for a command that does not come, in seconds. */
 const VARIABLES_SEC = 120;
@@ -74,7 +74,7 @@ async function copy(from: AsyncIterable<Buffer>, to: NodeJS.WriteStream): Promis
 }
 
 /** Puts variables into a file in the agent's memory that only root can read, and returns its path. Arguments would be in sudo's log. */
-async function sendVariables(
+export async function sendVariables(
   cluster: DeployedCluster,
   host: string,
   variables: Entry["variables"],

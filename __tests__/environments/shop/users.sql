@@ -1,0 +1,1 @@
+CREATE TABLE IF NOT EXISTS users (id int PRIMARY KEY, name text, mail text);

@@ -1,0 +1,233 @@
+/**
+ * `deploy --data-from`: fills the volumes of an environment with another one's data, and deploys it. The copy is prepared beside the old
+ * data, and takes its place only when it is ready. See docs/decisions/0041-copies-are-prepared-beside-the-data.md.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { queryJobs } from "../../../client/cluster/jobs";
+import { mastersOf } from "../../../client/cluster/launcher";
+import { declaredReplicas, hasCompleted, replicaName } from "../../../client/cluster/replicas";
+import { Locked } from "../../../client/cluster/state-copy/master";
+import { volumeNamed } from "../../../client/cluster/volumes/deployed-volumes";
+import { repeatUploads } from "../../../client/cluster/volumes/uploads";
+import { type LockedVolume, runLockedAction, switchAll } from "../../../client/cluster/volumes/volume-data";
+import { withVolumeLocks } from "../../../client/cluster/volumes/volume-lock";
+import { stopForOperation } from "../../../client/cluster/volumes/volume-users";
+import { readManifest } from "../../../client/stacks/manifest";
+import { projectEnvironments } from "../../../client/stacks/stack-files";
+import { print, progress } from "../../../client/terminal/print";
+import type { PlannedStack, StackRunner } from "../../../client/terraform/stack-runner";
+import { PRODUCTION } from "../../../lib/contracts/environment-format";
+import { asWord } from "../../../lib/contracts/manifest-format";
+import { sizeText } from "../../../lib/contracts/upload-format";
+import { readChoice } from "../chosen-services";
+import { chosenStacks } from "../chosen-stacks";
+import { dependentsFirst, readDeclared } from "../declared-services";
+import { type DeployOptions, deployStacks } from "../deploy";
+import { commandLine } from "../failure";
+import { otherEnvironment } from "../other-environment";
+import { inSession, type Session } from "../session";
+import { declarationsOn } from "../summary/masters";
+import { approveCopy, type Approved, type DataOptions, exceeds } from "./approval";
+import { Preparation } from "./prepare";
+import { isFolder, type Source, sourceElsewhere } from "./source";
+import { deployedTarget, readTarget, type Target } from "./target";
+import { Timings } from "./text";
+import { requireSpace, unpackCopy } from "./transfer";
+
+/** How long a finished copy waits for a colleague's deploy to release the cluster's lock, and how often it asks, in seconds. */
+const [LOCK_WAIT_SEC, LOCK_POLL_SEC] = [600, 5];
+
+/** @throws Error with the fix, if the copy is refused, or a phase fails */
+export async function deployWithData(
+  names: readonly string[],
+  typed: string,
+  options: DataOptions,
+): Promise<void> {
+  const project = process.cwd();
+  const { stacks, services } = readChoice(names);
+  if (services.size > 0)
+    throw new Error("--data-from restarts all services, so name an environment or a stack, and no service");
+  const from = isFolder(typed) ? typed : otherEnvironment(project, typed, "--data-from").name;
+  const chosen = chosenStacks(readManifest(project), stacks, [], projectEnvironments(project)?.names);
+  const target = readTarget(
+    project,
+    chosen.map(({ name }) => name),
+  );
+  if (target.environment === PRODUCTION && options.confirmCluster === undefined && !process.stdin.isTTY)
+    throw new Error(
+      `a production gets other data only if you type the name of its cluster; add --confirm-cluster NAME`,
+    );
+  await new DataDeploy(names, stacks, target, options).run(from);
+}
+
+/** The cluster's lock is free while the data travels, so that a long copy does not keep production from deploying. */
+class DataDeploy {
+  private readonly timings = new Timings();
+  private phase: "untouched" | "stopped" | "installed" | "switching" | "switched" = "untouched";
+
+  constructor(
+    private readonly names: readonly string[],
+    private readonly stacks: readonly string[],
+    private readonly target: Target,
+    private readonly options: DataOptions,
+  ) {}
+
+  public async run(from: string): Promise<void> {
+    const mayBeBeside = this.target.scope !== undefined && !isFolder(from);
+    let approved = mayBeBeside ? await this.approve(from) : undefined;
+    if (process.exitCode) return;
+    approved ??= await this.approve(await sourceElsewhere(from, this.options));
+    if (approved === undefined || process.exitCode) return;
+    const cluster = await deployedTarget(this.target);
+    const volumes = approved.transfers.map(({ to }) => ({
+      ...volumeNamed(cluster, to.name),
+      uploads: to.uploads,
+    }));
+    const operation = { kind: "restore", names: this.target.tasks.map(({ name }) => name) } as const;
+    try {
+      await withVolumeLocks(cluster, volumes, operation, (locked) => this.fill(approved, cluster, locked));
+    } finally {
+      if (this.phase !== "switched") progress(this.outcome());
+    }
+  }
+
+  private async approve(origin: Source | string): Promise<Approved | undefined> {
+    let approved: Approved | undefined;
+    await this.inSession(async (session) => {
+      approved = await approveCopy(session, this.target, origin, this.options);
+      if (approved?.needsVolumes) await this.deploy(session, approved, { start: false });
+    });
+    return approved;
+  }
+
+  private async fill(
+    approved: Approved,
+    cluster: DeployedCluster,
+    volumes: readonly LockedVolume[],
+  ): Promise<void> {
+    const { source, transfers } = approved;
+    if (approved.needsVolumes) await requireSpace(source, cluster, transfers);
+    for (const [index, transfer] of transfers.entries()) {
+      const [volume, { from, to, bytes }] = [volumes[index] as LockedVolume, transfer];
+      await this.timings.time("copy", `${from.name}, ${sizeText(bytes)}`, () =>
+        unpackCopy(source, cluster, volume, transfer),
+      );
+      if (this.target.environment !== PRODUCTION && to.foreignSecrets.length > 0)
+        await runLockedAction(cluster, volume, "leave-out", ...to.foreignSecrets);
+    }
+    await this.inFreeSession(async (session) => {
+      await this.install(session, approved, cluster);
+      const declarations = await this.declarations(cluster);
+      await new Preparation({ cluster, declarations, volumes }, this.timings, session.stop.signal).run(
+        approved.plan,
+      );
+      session.stop.signal.throwIfAborted();
+      this.phase = "switching";
+      await switchAll(cluster, volumes);
+      this.phase = "switched";
+      for (const volume of volumes) await repeatUploads(cluster, volume);
+      await this.start(session, approved, cluster);
+    });
+  }
+
+  /** Stops all services and jobs, and installs them without a start. From here on, any deploy starts them and repeats the migrations. */
+  private async install(session: Session, approved: Approved, cluster: DeployedCluster): Promise<void> {
+    const own = [...(await this.declarations(cluster)).values()].filter(({ owners = [] }) =>
+      owners.some(({ stack }) => stack === asWord(this.target.stack)),
+    );
+    const running = own.flatMap(({ name, isStopped }) => (isStopped ? [] : name));
+    this.phase = "stopped";
+    for (const name of dependentsFirst(running, readDeclared())) {
+      session.stop.signal.throwIfAborted();
+      await stopForOperation(cluster, name);
+    }
+    // Such a service may be a migration.
+    for (const replica of (await declaredReplicas(cluster)).filter(hasCompleted))
+      if (own.some(({ name }) => name === replica.service))
+        await mastersOf(cluster).all("restart-replica", { replica: replicaName(replica) });
+    // The first session has installed a new target, unless a colleague has started it since.
+    if (!approved.isNew || own.some(({ isJob, isStopped }) => !isJob && !isStopped))
+      await this.deploy(session, approved, { start: false, reinstalls: true });
+    this.phase = "installed";
+  }
+
+  /** Deploys the rest, and reports the times also if a migration fails. */
+  private async start(session: Session, approved: Approved, cluster: DeployedCluster): Promise<void> {
+    const [began, before] = [Date.now(), (await queryJobs(cluster)).jobs];
+    let hasFailed = true;
+    try {
+      if (this.options.start !== false) await this.deploy(session, approved, {});
+      hasFailed = Boolean(process.exitCode);
+    } finally {
+      const seconds = (Date.now() - began) / 1000;
+      for (const { job, last, failed, schedule } of (await queryJobs(cluster)).jobs)
+        if (last && !schedule && !before.some((one) => one.last?.task === last.task))
+          this.timings.add("migration", job, last.seconds, failed);
+      if (this.options.start !== false) this.timings.add("deploy", "with its migrations", seconds, hasFailed);
+      [
+        "",
+        `${this.target.environment} has the data of ${approved.source.name}:`,
+        ...this.timings.lines,
+      ].forEach(print);
+      if (this.options.start === false) print(`Nothing was started. To start it, run: ${this.plainDeploy}`);
+    }
+  }
+
+  private deploy(
+    session: Session,
+    approved: Approved,
+    settings: Pick<DeployOptions, "start" | "reinstalls">,
+  ): Promise<void> {
+    const runners = session.chosen.map(session.runnerOf);
+    const [own, ...later] = runners.slice(runners.findIndex(({ name }) => name === this.target.stack));
+    const needsQuestion = (planned: PlannedStack): boolean => exceeds(approved, planned);
+    const options = { ...this.options, ...settings, needsQuestion, showsOnlyQuestions: true };
+    const stacks = [own as StackRunner, ...(settings.start === false ? [] : later)];
+    return deployStacks(session, stacks, options, this.names);
+  }
+
+  private async declarations(cluster: DeployedCluster) {
+    const declarations = await declarationsOn(cluster);
+    if (declarations === undefined) throw new Error(`the masters of ${cluster.name} do not answer`);
+    return declarations;
+  }
+
+  private inSession(work: (session: Session) => Promise<void>): Promise<void> {
+    return inSession(this.names, { ...this.options, stacks: this.stacks }, () => this.afterStop(), work);
+  }
+
+  private async inFreeSession(work: (session: Session) => Promise<void>): Promise<void> {
+    for (let waitedSec = 0; ; waitedSec += LOCK_POLL_SEC) {
+      try {
+        return await this.inSession(work);
+      } catch (error) {
+        if (!(error instanceof Locked) || this.phase !== "untouched" || waitedSec >= LOCK_WAIT_SEC)
+          throw error;
+        if (waitedSec === 0)
+          progress("the copy has arrived; waiting for another deploy to release the cluster's lock");
+        await sleep(LOCK_POLL_SEC * 1000);
+      }
+    }
+  }
+
+  private get plainDeploy(): string {
+    return commandLine(this.names, { ...this.options, start: true });
+  }
+
+  private afterStop(): string {
+    return this.phase === "switched"
+      ? `stopped; to continue on the copy, run: ${this.plainDeploy}`
+      : "stopped";
+  }
+
+  private outcome(): string {
+    const { environment } = this.target;
+    if (this.phase === "switching")
+      return `${environment} may have the copy already, and is stopped; to be sure, run this command again`;
+    const unchanged = `the copy is deleted, and the data of ${environment} is unchanged`;
+    if (this.phase === "untouched") return unchanged;
+    const repair = this.phase === "stopped" ? " --repair" : "";
+    return `${unchanged}. Its services are stopped: run this command again, or start them with: ${this.plainDeploy}${repair}`;
+  }
+}
