@@ -14,7 +14,6 @@ import {
   queryReplicas,
   inScope,
   type ReplicaStatus,
-  isHealthy,
 } from "../../../client/cluster/replicas";
 import { type PortState, portStates, portTable } from "../../../client/cluster/published-ports";
 import {
@@ -39,7 +38,7 @@ import { clusterHelp } from "../../command-line/help";
 import { migrationAdvice, refuseWhileHalted } from "../../migration";
 import { COMMAND, printReport, type Report, warn } from "../../../client/terminal/print";
 import { explained, machineRemarks } from "./machine-problems";
-import { protectionRemarks, statusLines } from "./status-table";
+import { isInOrder, protectionRemarks, statusLines } from "./status-table";
 import { fetchUsage, usageLines } from "./usage";
 
 interface StatusOptions {
@@ -72,7 +71,7 @@ Each refused connection gets a line with its fix, within about a minute.
   state            last state that the launcher saw
   launcher_down    true if the launcher does not run on the master that answers
   damaged          the damaged files that its service needs on that master
-  canary           the figures so far, if it is the new version in a canary
+  canary           the figures so far, while its service has a canary
   rolled_back      the cause, if its last update was rolled back
   left_by          the stack that it has left, if no other has taken it over
   mesos            its tasks, each with framework, state, declared, healthy,
@@ -157,7 +156,7 @@ async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Repo
   const named = volumes.map((volume) => ({ ...volume, agent: machineName(cluster, volume.agent) }));
   const [routes, ports] = [routeStates(routers), portStates(routers)];
   const isAllHealthy =
-    replicas.length + jobs.length > 0 && replicas.every(isHealthy) && jobs.every(isJobHealthy);
+    replicas.length + jobs.length > 0 && replicas.every(isInOrder) && jobs.every(isJobHealthy);
   const remarks = [
     ...faults,
     ...machines,
@@ -209,7 +208,7 @@ async function usageReport(cluster: DeployedCluster, json: boolean): Promise<Rep
   const usages = await fetchUsage(cluster, replicas);
   return {
     lines: json ? [JSON.stringify(usages)] : usageLines(usages),
-    ok: replicas.every(isHealthy),
+    ok: replicas.every(isInOrder),
   };
 }
 

@@ -20,6 +20,13 @@ interface OtherFindings {
   readonly hasStorageFault?: boolean;
 }
 
+/** A canary may take an hour, so a replica is in order meanwhile with a healthy task of either version. */
+export function isInOrder(replica: ReplicaStatus): boolean {
+  return (
+    isHealthy(replica) || (replica.canary !== undefined && replica.mesos.map(healthOf).includes("healthy"))
+  );
+}
+
 /**
  * The table of all replicas, with remarks below it. The last line has the number of healthy replicas.
  *
@@ -34,7 +41,7 @@ export function statusLines(
     (one) => !isHealthy(one) && !isStopped(one) && !one.mesos.map(healthOf).includes("healthy"),
   ).length;
   const lastLine =
-    `${replicas.filter(isHealthy).length} of ${plural(replicas.length, "replica is", "replicas are")} healthy` +
+    `${replicas.filter(isInOrder).length} of ${plural(replicas.length, "replica is", "replicas are")} healthy` +
     (unhealthy > 0 ? `, ${unhealthy} unhealthy` : "") +
     (hasStorageFault ? "; a volume or a disk has a fault, see above" : "");
   const remarks = [

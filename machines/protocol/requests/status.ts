@@ -35,7 +35,7 @@ export interface ReplicaStatus {
   readonly out_of_memory?: string;
   /** Only present if its last update was rolled back: the cause. */
   readonly rolled_back?: string;
-  /** Only present if it is the new version in an update that waits for its canary: the figures so far, for people. */
+  /** Only present while the update of its service waits for a canary: the figures so far, for people. */
   readonly canary?: string;
   /** The damaged files that its service needs on this master, if there are any. */
   readonly damaged?: readonly string[];

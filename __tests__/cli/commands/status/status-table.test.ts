@@ -41,8 +41,13 @@ it("shows a replica once, with its newest definition, and that it has not been h
 
 it("shows a canary in progress", () => {
   const canary = "canary for 20 s: 0 of 21 requests failed, old version 1 of 190";
+  const old = { ...RUNNING, declared: false, healthy: true };
 
-  expect(statusLines([{ ...replica(RUNNING), canary }])).toContain(`web: ${canary}`);
+  expect(statusLines([{ ...replica(old), canary }]).slice(-3)).toEqual([
+    `web: ${canary}`,
+    "",
+    "1 of 1 replica is healthy",
+  ]);
 });
 
 it("names the services that were rolled back, once for each cause", () => {

@@ -94,7 +94,7 @@ export async function statusOf(
           : undefined,
         protection,
         rolled_back: cause,
-        canary: canary?.version === task.hash ? outcomeText(canary) : undefined,
+        canary: canary && outcomeText(canary),
         refused:
           task === service.installed[0] ? refusals.get(service.name)?.map(({ text }) => text) : undefined,
         mesos,
