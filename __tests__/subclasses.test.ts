@@ -22,6 +22,7 @@ const onAws = (stack: TerraformStack) => ({ cluster: testCluster(stack, { router
 const PROPS: Record<string, (stack: TerraformStack) => object> = {
   ComposeApplication: (stack) => ({ ...imported(stack), files }),
   CostReport: () => ({ region: "eu-west-1", monthlyBudget: 100 }),
+  DataCopyPolicy: imported,
   Environment: () => ({ names: ["staging"] }),
   HostCluster: () => hosts,
   LoadBalancer: (stack) => ({ ...onAws(stack), port: 80, cidrs: ["203.0.113.7/32"] }),

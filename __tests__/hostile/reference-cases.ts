@@ -1,6 +1,14 @@
 import type { TerraformStack } from "cdktf";
 
-import { Environment, MesosCluster, type ProjectReferenceOptions, TaskSecret } from "../../lib";
+import {
+  DataCopyPolicy,
+  type DataCopyPolicyProps,
+  Environment,
+  MesosCluster,
+  MesosTask,
+  type ProjectReferenceOptions,
+  TaskSecret,
+} from "../../lib";
 import { otherProject } from "../support/other-project";
 import { testCluster } from "../support/stacks";
 import type { Case } from "./case";
@@ -12,7 +20,38 @@ function refer(stack: TerraformStack, options: ProjectReferenceOptions): void {
   MesosCluster.fromProject(stack, "Cluster", folder, options);
 }
 
+function policy(stack: TerraformStack, props: Partial<DataCopyPolicyProps>): void {
+  const cluster = testCluster(stack);
+  new Environment(stack, "Environment", { names: ["pr-*"] });
+  const volumes = [{ volume: cluster.addVolume("data", { sizeGiB: 1 }), path: "/var/lib/postgresql/data" }];
+  new MesosTask(stack, "Database", { cluster, taskName: "db7", image: "postgres:17", volumes });
+  new DataCopyPolicy(stack, "Policy", { cluster, ...props });
+}
+
 export const REFERENCE_TEXTS: Record<string, Case<string>> = {
+  "DataCopyPolicyProps.environments": {
+    like: ["pr-7"],
+    put: (stack, name) => policy(stack, { environments: [name] }),
+  },
+  "DataCopyPolicyProps.clusters": {
+    like: ["other-7"],
+    put: (stack, name) => policy(stack, { clusters: [name] }),
+  },
+  "DataCopyJob.taskName": {
+    like: ["db7"],
+    named: "jobs[0].taskName",
+    put: (stack, taskName) => policy(stack, { jobs: [{ taskName, sql: "SELECT 1" }] }),
+  },
+  "DataCopyJob.sql": {
+    like: ["SELECT 7"],
+    named: "jobs[0].sql",
+    put: (stack, sql) => policy(stack, { jobs: [{ taskName: "db7", sql }] }),
+  },
+  "DataCopyJob.command": {
+    like: ["a-word"],
+    named: "jobs[0].command",
+    put: (stack, word) => policy(stack, { jobs: [{ taskName: "db7", command: ["echo", word] }] }),
+  },
   "EnvironmentProps.names": {
     like: ["staging7", "pr7-*"],
     put: (stack, name) => new Environment(stack, "Environment", { names: [name] }),

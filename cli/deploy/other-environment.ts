@@ -47,6 +47,10 @@ export async function clusterOfOther(
   const cluster = await inEnvironment(name, async () => {
     synthesize(project);
     return deployedCluster(project, options);
+  }).catch((cause: Error) => {
+    throw new Error(`${name} was not found on this cluster, nor on one of its own: ${cause.message}`, {
+      cause,
+    });
   });
   if (hasOtherManifest(project)) synthesize(project);
   return cluster;

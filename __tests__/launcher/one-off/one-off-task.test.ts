@@ -1,7 +1,9 @@
-import type { OneOffRequest } from "../../../machines/protocol/one-off-format";
+import { startIn } from "../../../lib/contracts/container-spec";
+import type { CopyRequest, OneOffRequest } from "../../../machines/protocol/one-off-format";
 import type { TaskVersion } from "../../../lib/contracts/task-spec";
 import { permissionsOf } from "../../../machines/agent/protection/permissions";
 import type { Context } from "../../../machines/launcher/commands/command";
+import { taskOnCopy } from "../../../machines/launcher/commands/one-off/on-copy";
 import { oneOffTask } from "../../../machines/launcher/commands/one-off/one-off-task";
 import { membersOf } from "../../../machines/launcher/protection/members";
 import type { Policy } from "../../../machines/launcher/protection/policies";
@@ -33,7 +35,11 @@ const SECRET = { name: "KEY", type: "SECRET", secret: { type: "VALUE", value: { 
 
 let host: TestHost;
 
-function install(command: Partial<CommandInfo> = {}, spec: Partial<TaskVersion> = {}): void {
+function install(
+  command: Partial<CommandInfo> = {},
+  spec: Partial<TaskVersion> = {},
+  more: Partial<TaskInfo> = {},
+): void {
   const base = definitionOf(ID, { [LABELS.names]: "blog web", [LABELS.routes]: "5 80" }, { spec });
   const mount = { host_path: "/volumes/data/data", mode: "RW" } as const;
   host.install({
@@ -48,6 +54,7 @@ function install(command: Partial<CommandInfo> = {}, spec: Partial<TaskVersion> 
       ],
     },
     health_check: {},
+    ...more,
   });
 }
 
@@ -208,5 +215,43 @@ describe("the volumes of a one-off task", () => {
     expect(await ask({ service: "setup" })).toMatchObject({ code: 0, modes: "RW" });
     runOnAgent("setup-1-20261224030000");
     expect(await ask({ service: "setup", fill: "check" }, false)).toMatchObject({ modes: "RO" });
+  });
+});
+
+describe("a container on a copy", () => {
+  async function onCopy(request: Partial<CopyRequest>) {
+    let json = "";
+    const all = { service: "web", command: ["scrub"], volumes: [VOLUME], localNames: ["db"], ...request };
+    const run = async (context: Context) => void ({ json } = await taskOnCopy(context, all));
+    await host.run("run", { usage: "", accepts: () => true, run }, []);
+    const task = parseJson<TaskInfo>(json) as TaskInfo;
+    const variables = task.command.environment?.variables ?? [];
+    const start = startIn(
+      Object.fromEntries(variables.map((one) => [one.name, "value" in one ? one.value : ""])),
+    );
+    return { task, start, mounts: start?.volumes?.map((one) => [one.folder, one.isReadOnly]) };
+  }
+
+  beforeEach(() => install({}, {}, { container_spec: {} }));
+
+  it("mounts the unpacked data, with the folders of its image's VOLUME, and has the source's image", async () => {
+    const { task, start, mounts } = await onCopy({ image: "app@sha256:1" });
+
+    expect(mounts).toEqual([0, 1].map(() => ["/volumes/data/incoming", undefined]));
+    expect(start).toMatchObject({ isHeld: true, extraHosts: { db: "127.0.0.1" } });
+    expect(task.container.mesos?.image.docker.name).toBe("app@sha256:1");
+    expect(task.resources.map(({ name }) => name)).toContain(SHARE);
+  });
+
+  it("cannot write to a volume that has no copy", async () => {
+    expect((await onCopy({ volumes: [] })).mounts).toEqual([0, 1].map(() => ["/volumes/data/data", true]));
+  });
+
+  it("leaves the folders of its image's VOLUME to the server if it is a client", async () => {
+    const { task } = await onCopy({ isClient: true });
+
+    expect(task.container.volumes).toMatchObject([
+      { host_path: "/volumes/data/incoming", container_path: "/data" },
+    ]);
   });
 });

@@ -116,15 +116,16 @@ function validateJob(scope: Construct, property: string, { taskName, sql, comman
   validateKind(scope, `${property}.command`, command, { kind: "texts" });
   validateKnownList(scope, `${property}.command`, command);
   for (const word of command ?? []) validateKnownText(scope, `${property}.command`, word);
-  const text = [sql ?? [], command ?? []].flat().join(" ");
-  if ((sql === undefined) === (command === undefined) || text.trim() === "")
+  if ((sql === undefined) === (command === undefined))
     throw new ValidationError(
       scope,
-      `'${property}' must have either 'sql' or 'command', got ${sql !== undefined && command ? "both" : "neither"}`,
+      `'${property}' must have either 'sql' or 'command', got ${command ? "both" : "neither"}`,
     );
+  const [name, text] = command ? [`${property}.command`, command.join(" ")] : [`${property}.sql`, sql ?? ""];
   if (text.length > LONGEST_JOB)
-    throw invalid(scope, property, `have at most ${LONGEST_JOB} characters`, text.length, "split the job");
-  if (text.includes("\0")) throw new ValidationError(scope, `'${property}' must have no NUL character`);
+    throw invalid(scope, name, `have at most ${LONGEST_JOB} characters`, text.length, "split the job");
+  if (text.trim() === "" || text.includes("\0") || !text.isWellFormed())
+    throw invalid(scope, name, "be a text that is not empty, and has no NUL", command ?? sql);
 }
 
 function validateTasks(

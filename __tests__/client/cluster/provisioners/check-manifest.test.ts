@@ -35,8 +35,8 @@ beforeEach(() => (master = new TestHost()));
 const ask: QueryAll = async (request, params) => [await master.on("master", request, params)];
 
 /** Runs the step in a plain apply with an empty state. */
-function apply(service: ServiceData, all = ask): Promise<void> {
-  const [text, launchers] = [recordText([service]), { results: ask, all }];
+function apply(service: ServiceData, all = ask, copies?: object): Promise<void> {
+  const [text, launchers] = [recordText([service], copies), { results: ask, all }];
   const resource = { terraform_data: { Data: { input: { [RECORD_KEY]: text } } } };
   jest.mocked(readFileSync).mockReturnValueOnce(JSON.stringify({ resource }));
   jest.mocked(runKind).mockReturnValue("plain");
@@ -51,6 +51,16 @@ it("reads the state once, and gives the masters the manifest", async () => {
 
   expect(pullState).toHaveBeenCalledTimes(1);
   expect(await ask("manifests", {})).toMatchObject([[{ owner, services: [db("old")] }]]);
+});
+
+it("gives them the policy on copies, and takes it back with the next deploy without one", async () => {
+  const copies = { environments: ["staging"], clusters: [], jobs: [] };
+  const stored = async () => (await ask("manifests", {})).flat().map((one) => one.copies);
+
+  await apply(db("old"), ask, copies);
+  expect(await stored()).toEqual([copies]);
+  await apply(db("old"));
+  expect(await stored()).toEqual([undefined]);
 });
 
 it("leaves the manifest as it is if it refuses the deploy", async () => {
