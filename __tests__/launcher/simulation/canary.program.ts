@@ -4,6 +4,7 @@ import type { TaskSpec } from "../../../lib/contracts/task-spec";
 import { endUpdate, installService } from "../../../client/cluster/provisioners/deploy/tasks";
 import { canaryPolicyOf } from "../../../lib/task/properties/task-canary";
 import { parseRouting } from "../../../machines/launcher/routes/service-routes";
+import { leadAfterMissing } from "./faults";
 import { PATHS } from "./host-process";
 import { Router } from "./router";
 import { Story } from "./story";
@@ -71,7 +72,7 @@ class Site {
     return Array.from({ length: this.replicas }, () => version);
   }
 
-  private installation(version: string, { port = 8000, spec, limitSec = 100, ...changes }: Changes) {
+  public installation(version: string, { port = 8000, spec, limitSec = 100, ...changes }: Changes) {
     const { replicas, story } = this;
     const service: ServiceSpec = {
       name: "web",
@@ -185,6 +186,32 @@ describe.each([1, 3])("with %d replicas", (replicas) => {
       expect(text.includes("canary has passed")).toBe(version === "good-2" && !("canary" in spec));
     }),
   );
+});
+
+describe("a leader that has missed the deploy", () => {
+  it("keeps the old version, and the next leader decides about the canary", () =>
+    withSite(1, 3, async (site, story) => {
+      site.router.requestsPerSec = 0;
+      await leadAfterMissing(story, () => site.begin("flaky-1"));
+      site.router.requestsPerSec = 20;
+      expect((await site.settled()).sort()).toEqual(["flaky-1", "good-0"]);
+      story.master.losePower();
+
+      expect(await site.settled()).toEqual(["good-0"]);
+    }));
+
+  it("lets a version without a canary replace the old one", () =>
+    withSite(1, 3, async (site, story) => {
+      site.router.requestsPerSec = 0;
+      await leadAfterMissing(story, () => site.begin("good-1"));
+      const { master } = story;
+      const service = site.installation("good-1", { spec: { canary: undefined } });
+      const generation = Number(story.operator.nextGeneration());
+      for (const other of story.masters.filter((one) => one !== master))
+        await other.request("install-service", { ...service, generation });
+
+      expect(await site.settled(60)).toEqual(["good-1"]);
+    }));
 });
 
 it("with too few requests, the health check decides at the time limit", () =>

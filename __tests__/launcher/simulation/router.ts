@@ -12,7 +12,7 @@ import { EPOCH } from "./world/world";
 export class Router {
   /** The visitors of each service that has a canary. */
   public requestsPerSec = 20;
-  private readonly counts = new CanaryCounts();
+  private readonly counts = new CanaryCounts(async () => undefined);
   private readonly received: Received;
 
   /** @param answer gives the status of a task for one request */
@@ -53,7 +53,10 @@ export class Router {
           topic: "routes",
           first: { hello: { address: "router", has: {}, takesStandby: false } },
           message: ({ version, changes = [], asksSamples }, reply) => {
-            if (asksSamples) reply({ samples: (this.visit(2), counts.take()) });
+            if (asksSamples) {
+              this.visit(2);
+              void counts.take(EPOCH + cluster.world.time).then((samples) => reply({ samples }));
+            }
             if (version === undefined) return;
             received.take(changes);
             counts.learn(received.tables.get(CANARIES), EPOCH + cluster.world.time);

@@ -113,7 +113,7 @@
   {
    "path": "/etc/cdktf-mesos/node.env",
    "permissions": "0644",
-   "content": "CLUSTER_NAME=\"demo\"\nMASTERS=\"10.0.0.4 10.0.0.20 10.0.0.5\"\nMESOS_QUORUM=\"2\"\nMESOS_RESOURCES=\"cpus:2;mem:6144;ports:[80-80,31000-32000];spread:[0-999999];format-7:1\"\nNODE_GENERATION=\"66cb6b8fb1d4\"\nNODE_ROLE=\"agent\"\nWEAVE_ENCRYPTED=\"true\"\nWEAVE_MTU=\"8916\"\nWEAVE_RANGE=\"10.32.0.0/12\"\n"
+   "content": "CLUSTER_NAME=\"demo\"\nMASTERS=\"10.0.0.4 10.0.0.20 10.0.0.5\"\nMESOS_QUORUM=\"2\"\nMESOS_RESOURCES=\"cpus:2;mem:6144;ports:[80-80,31000-32000];spread:[0-999999];format-7:1\"\nNODE_GENERATION=\"1b2bea72847e\"\nNODE_ROLE=\"agent\"\nWEAVE_ENCRYPTED=\"true\"\nWEAVE_MTU=\"8916\"\nWEAVE_RANGE=\"10.32.0.0/12\"\n"
   }
  ],
  "runcmd": [

@@ -113,7 +113,7 @@
   {
    "path": "/etc/cdktf-mesos/node.env",
    "permissions": "0644",
-   "content": "CLUSTER_NAME=\"demo\"\nMASTERS=\"10.0.0.4\"\nMESOS_QUORUM=\"1\"\nMESOS_RESOURCES=\"cpus:2;mem:6144;ports:[80-80,31000-32000];spread:[0-999999];format-7:1\"\nNODE_GENERATION=\"1e1c3ab6ae1a\"\nNODE_ROLE=\"agent\"\nWEAVE_ENCRYPTED=\"true\"\nWEAVE_MTU=\"8916\"\nWEAVE_RANGE=\"10.32.0.0/12\"\n"
+   "content": "CLUSTER_NAME=\"demo\"\nMASTERS=\"10.0.0.4\"\nMESOS_QUORUM=\"1\"\nMESOS_RESOURCES=\"cpus:2;mem:6144;ports:[80-80,31000-32000];spread:[0-999999];format-7:1\"\nNODE_GENERATION=\"a196e7908f2f\"\nNODE_ROLE=\"agent\"\nWEAVE_ENCRYPTED=\"true\"\nWEAVE_MTU=\"8916\"\nWEAVE_RANGE=\"10.32.0.0/12\"\n"
   }
  ],
  "runcmd": [

@@ -4,6 +4,7 @@ import * as http from "node:http";
 import type { Socket } from "node:net";
 import type * as tls from "node:tls";
 import { tlsOver } from "../../support/tls-over";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import { keyOf, type TrafficRule } from "../../../lib/contracts/traffic-rules";
 import type { Machine } from "../../../machines/agent/machine";
 import { queryHaproxy } from "../../../machines/agent/routes";
@@ -106,7 +107,7 @@ export class RunningRouter {
   get agent(): Machine {
     const real = nodeMachine(this.machine.directory);
     const run = (program: string, args: readonly string[]) =>
-      this.machine.begin([program, ...args].join(" ")).ended as Promise<Finished>;
+      this.machine.begin([program, ...args.map(shellWord)].join(" ")).ended as Promise<Finished>;
     // Nothing wakes the follower, and its timers would outlive the test.
     const clock = { ...real.clock, after: () => () => undefined };
     return { ...real, clock, processes: { ...real.processes, run }, log: () => undefined };

@@ -9,6 +9,7 @@ import type { TaskRoute } from "../../../lib/task/properties/task-route";
 import { startRequestLog } from "../../../machines/agent/request-log";
 import { CanaryCounts } from "../../../machines/agent/request-log/canary-counts";
 import { listFiles } from "../../../machines/agent/request-log/system/log-files";
+import { unansweredRequests } from "../../../machines/agent/routes/requests";
 import { openRouter } from "../../../machines/agent/routes/router";
 import { NO_SAMPLE, type Sample, sumOf } from "../../../machines/runtime/feed/canary-samples";
 import { CANARIES, SOURCES } from "../../../machines/runtime/feed/route-tables";
@@ -53,7 +54,7 @@ const TASKS: Record<string, TaskRoute[]> = {
 let network: PrivateNetwork;
 let router: RunningRouter;
 let log: ReturnType<typeof startRequestLog>;
-const counts = new CanaryCounts();
+let counts: CanaryCounts;
 let routes = "";
 /** It answers only when a test does. */
 const slow = http.createServer();
@@ -114,6 +115,7 @@ beforeAll(async () => {
     if (task === "slow") await network.serve(slow, `127.0.1.${at + 1}`, port);
     else await router.startCopy(task, `127.0.1.${at + 1}`, port);
   }
+  counts = new CanaryCounts(unansweredRequests(router.agent));
   await startLog();
   await router.use(copies);
   await router.serve(routes);
@@ -130,6 +132,9 @@ describe("a canary", () => {
   const shareOf = (target: string) => ({ [`web:${port}`]: { version: "2", percent: 50, targets: [target] } });
   const visits = (count: number, method?: string) =>
     statuses("http://web.lan/", Array<Asking>(count).fill({ method }));
+  /** Each request so far is overdue by then. */
+  const withNews = async (sample: Sample) =>
+    (await counts.take(Date.now() / 1000 + 60)).reduce<Sample>(sumOf, sample);
   afterEach(() => router.share({}));
 
   it("gets a share of the requests at its own port, which are counted apart", async () => {
@@ -143,7 +148,7 @@ describe("a canary", () => {
     await sleep(20);
     const errors = (await visits(100)).filter((status) => status === 500).length;
     let sample: Sample = NO_SAMPLE;
-    await becomes(() => (sample = counts.take().reduce<Sample>(sumOf, sample)).expected, 50);
+    await becomes(async () => (sample = await withNews(sample)).expected, 50);
 
     expect(Math.abs(errors - 50)).toBeLessThan(35);
     expect(sample).toMatchObject({
@@ -152,6 +157,26 @@ describe("a canary", () => {
     });
     await router.share({});
     expect(new Set(await visits(20))).toEqual(new Set([200]));
+  });
+
+  it("has its requests counted as unanswered until their headers come", async () => {
+    const held: http.ServerResponse[] = [];
+    await network.serve(
+      http.createServer((_, response) => held.push(response)),
+      "127.0.1.9",
+      4002,
+    );
+    counts.learn((await router.share(shareOf("127.0.1.9:4002"))).get(CANARIES), Date.now() / 1000 - 20);
+    let [sample, answered] = [NO_SAMPLE, 0];
+    const all = Array.from({ length: 40 }, () => router.ask("http://web.lan/").then(() => answered++));
+    await becomes(() => answered + held.length, 40);
+    sample = await withNews(sample);
+    expect([sample.old.unanswered, sample.new.unanswered]).toEqual([0, held.length]);
+
+    for (const response of held) response.flushHeaders();
+    await becomes(async () => (sample = await withNews(sample)).new.unanswered, 0);
+    for (const response of held) response.end();
+    await Promise.all(all);
   });
 
   it("fails no request when it is gone", async () => {

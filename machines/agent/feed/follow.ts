@@ -16,7 +16,7 @@ const ABSENT_SEC = 30;
 /** They answer the launcher's questions. */
 interface Reporters {
   readonly count?: (services: readonly string[]) => Promise<RequestCounts>;
-  readonly samples?: () => readonly CanarySample[];
+  readonly samples?: () => Promise<readonly CanarySample[]>;
   readonly drains?: Drains;
 }
 
@@ -96,7 +96,7 @@ class Subscription {
         message: ({ version, changes = [], elsewhere, counted, asksSamples, drain }, reply) => {
           if (drain) this.reporters.drains?.watch(drain, () => reply({ drained: drain.id }));
           if (counted) void this.reporters.count?.(counted).then((requests) => reply({ requests }));
-          if (asksSamples) reply({ samples: this.reporters.samples?.() });
+          if (asksSamples) void this.reporters.samples?.().then((samples) => reply({ samples }));
           this.heardAt = clock.elapsed();
           if (elsewhere) [this.preferred, result] = [elsewhere, result ?? "standby"];
           if (version === undefined) return;

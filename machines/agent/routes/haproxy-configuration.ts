@@ -18,7 +18,7 @@ import {
   maintenance,
   CLIENT_MARKS,
 } from "./haproxy-traffic";
-import { HEALTH_PATH, type RouterPaths, STATE_PATH } from "./paths";
+import { HEALTH_PATH, type RouterPaths, STATE_PATH, UNANSWERED_PATH } from "./paths";
 import {
   CONFIGURATION_HEADER,
   NO_ROUTE_HEADER,
@@ -66,6 +66,7 @@ const direct = (
   task: string,
 ): string => `  http-request set-var(txn.copy) lua.copy if { stopping } { nbsrv eq 0 }
   http-request lua.hold if { var(proc.held) -m sub /${task}/ }
+  http-response set-var(txn.compared) lua.answered if { var(txn.compared) -m found }
   acl direct var(txn.copy) -m sub :
   http-request set-dst var(txn.copy),field(1,:) if direct
   http-request set-dst-port var(txn.copy),field(2,:) if direct
@@ -145,6 +146,7 @@ defaults
 
 frontend statistics
   bind unix@${paths.private}/statistics.sock mode 600
+  http-request return status 200 content-type text/plain lf-string "%[lua.unanswered]" if { path ${UNANSWERED_PATH} }
   stats uri /`;
 }
 

@@ -6,8 +6,8 @@ import type { Machine } from "../machine";
 import { startRequestLog } from "../request-log";
 import { CanaryCounts } from "../request-log/canary-counts";
 import type { HaproxyState } from "./haproxy";
-import { routerPaths, STATE_PATH } from "./paths";
-import { requestCounts, withoutRequests } from "./requests";
+import { STATE_PATH } from "./paths";
+import { readStatistics, requestCounts, unansweredRequests, withoutRequests } from "./requests";
 import { openRouter } from "./router";
 import { RoutesFollower } from "./routes-follower";
 import { CONFIGURATION_HEADER, REPLICAS_HEADER } from "../../../lib/contracts/router";
@@ -18,27 +18,17 @@ const RESPONSE_MS = 2000;
 export function followRoutes(machine: Machine): void {
   // A keep-alive connection would stay with a process that a reload has replaced.
   const query = () => queryHaproxy({ host: "127.0.0.1", agent: false });
-  const socket = `${routerPaths(machine.root).private}/statistics.sock`;
-  const statistics = [
-    "--silent",
-    "--max-time",
-    "3",
-    "--noproxy",
-    "*",
-    "--unix-socket",
-    socket,
-    "http://router/;csv",
-  ];
   const count = async (services: readonly string[]) =>
-    requestCounts((await machine.processes.run("curl", statistics)).stdout, services);
+    requestCounts(await readStatistics(machine, "/;csv"), services);
   const drains = new Drains(machine.clock, (all) => withoutRequests(machine, all));
-  const canaries = new CanaryCounts();
+  const canaries = new CanaryCounts(unansweredRequests(machine));
   // The log comes first, so that it knows a replica before that gets a request.
   const followers: StartFollower[] = [
     () => startRequestLog(openRouter(machine), canaries),
     (_, wake) => new RoutesFollower(machine, wake, query),
   ];
-  followFeed(machine, "routes", followers, undefined, { count, drains, samples: () => canaries.take() });
+  const samples = () => canaries.take(machine.clock.now());
+  followFeed(machine, "routes", followers, undefined, { count, drains, samples });
 }
 
 /** Undefined if nothing answers, or another program does. */

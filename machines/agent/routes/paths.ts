@@ -32,3 +32,6 @@ export function routerPaths(root: string) {
 export type RouterPaths = Readonly<ReturnType<typeof routerPaths>>;
 
 export { ROUTER_HEALTH_PATH as HEALTH_PATH, STATE_PATH } from "../../../lib/contracts/router";
+
+/** On the socket of the statistics; see `copies.lua`. */
+export const UNANSWERED_PATH = "/unanswered";

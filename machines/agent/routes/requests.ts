@@ -1,6 +1,23 @@
 import type { Drain, RequestCounts } from "../../runtime/feed/messages";
 import type { Machine } from "../machine";
+import type { QueryUnanswered } from "../request-log/canary-counts";
+import { routerPaths, UNANSWERED_PATH } from "./paths";
 import { outputOf } from "./router";
+
+/** A page of HAProxy's socket for statistics; empty if it does not answer. */
+export async function readStatistics({ root, processes }: Machine, path: string): Promise<string> {
+  const socket = `${routerPaths(root).private}/statistics.sock`;
+  const options = ["--silent", "--max-time", "3", "--noproxy", "*", "--unix-socket", socket];
+  return (await processes.run("curl", [...options, `http://router${path}`])).stdout;
+}
+
+export function unansweredRequests(machine: Machine): QueryUnanswered {
+  return async (backend, from, to) => {
+    const query = [backend, Math.ceil(from), Math.floor(to)].join();
+    const found = /^(\d+) (\d+)$/.exec(await readStatistics(machine, `${UNANSWERED_PATH}?${query}`));
+    return found ? { old: Number(found[1]), new: Number(found[2]) } : undefined;
+  };
+}
 
 /**
  * The requests for some services that HAProxy has answered since its last reload. Backends are named `SERVICE:PORT:NUMBER`, and one that

@@ -39,10 +39,12 @@ export function hasFailed({ outcome }: Canary): boolean {
   return outcome === "errors" || outcome === "slow" || outcome === "crashes";
 }
 
+export const isBlocking = (canary: Canary): boolean => canary.outcome === undefined || hasFailed(canary);
+
 /** The canary that keeps an update from going on: it runs, or has failed and is about to be rolled back. */
 export function blockingCanary(host: Store, service: Service | undefined): Canary | undefined {
   const canary = service?.hasPrevious ? currentCanary(host, service) : undefined;
-  return canary && (canary.outcome === undefined || hasFailed(canary)) ? canary : undefined;
+  return canary && isBlocking(canary) ? canary : undefined;
 }
 
 /** The router may be in another stack, so the synth cannot check this. */

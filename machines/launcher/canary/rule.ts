@@ -5,6 +5,7 @@ import {
   bucketOf,
   DOUBLING,
   NO_SAMPLE,
+  PATIENCE_SEC,
   type Sample,
   sumOf,
 } from "../../runtime/feed/canary-samples";
@@ -19,11 +20,13 @@ const SUSPICION = 10;
 /** The ratio of the versions' rates that is still good enough, and the worse ones that the test looks for. */
 const [TOLERATED, WORSE] = [1.5, [2.5, 5, 20, 200]];
 /** Smaller differences do not count, as parts of all requests. One replica may have a hiccup of its own. */
-const LEAST = { errors: 0.001, slow: 0.1 };
+const LEAST = { errors: 0.001, unanswered: 0.01, slow: 0.1 };
 /** An answer counts as slow from one of these times on, in milliseconds. */
 const SLOW_MS = [100, 200, 400, 800, 1600, 3200, 6400, 12800];
 /** Times are judged in rounds of at least this length, because a new process may be slow at first. So many slow ones are a failure. */
 const ROUND = { seconds: 30, requests: 20, slow: 4 };
+/** Until then, a new process may still answer the requests of a slow first minute. In seconds. */
+const CATCH_UP_SEC = 100;
 
 /** All that is known about a canary so far. */
 export interface Figures {
@@ -70,17 +73,19 @@ export function outcomeOf(
   { durationSec, timeLimitSec }: CanaryPolicy,
 ): Outcome | undefined {
   const { seconds, total, round, slowRounds, crashes } = figures;
-  const errors = errorsIn(total);
+  const [errors, hangs] = [errorsIn(total), hangsIn(total)];
   if (errors >= PROOF) return "errors";
-  if (crashes.new > 1 && crashes.old === 0) return "crashes";
+  if (crashes.new >= 2 * (crashes.old + 1)) return "crashes";
   if (slowRounds >= ROUND.slow) return "slow";
+  if (hangs >= PROOF && seconds >= Math.min(CATCH_UP_SEC, timeLimitSec)) return "slow";
   // After a slow round, a lack of evidence is not enough.
   const isQuick =
-    slowRounds === 0 ? slownessIn(round) < SUSPICION : isWhole(figures) && slownessIn(round) < 1;
+    slowRounds === 0 ? slownessIn(round) < SUSPICION : isWhole(figures) && slownessIn(round) < 1 / PROOF;
   const isEnough = total.new.requests >= ENOUGH_REQUESTS;
-  if (seconds < timeLimitSec)
-    return seconds >= durationSec && isEnough && isQuick && errors < SUSPICION ? "passed" : undefined;
-  if (slowRounds > 0 && slownessIn(round) >= SUSPICION && total.expected >= ENOUGH_REQUESTS) return "slow";
+  const isGood = isQuick && Math.max(errors, hangs) < SUSPICION;
+  if (seconds < timeLimitSec) return seconds >= durationSec && isEnough && isGood ? "passed" : undefined;
+  const staysSlow = slowRounds > 1 ? !isQuick : slowRounds > 0 && slownessIn(round) >= SUSPICION;
+  if (staysSlow && total.expected >= ENOUGH_REQUESTS) return "slow";
   return isEnough ? "passed" : "too-few";
 }
 
@@ -108,10 +113,19 @@ function excessIn(sample: Sample, own: number, others: number, least: number): n
 const errorsIn = (sample: Sample): number =>
   excessIn(sample, sample.new.errors, sample.old.errors, LEAST.errors);
 
-/** The evidence that the new version takes more than twice as long. A request that hangs is not logged, so missing answers count too. */
+const from = ({ times }: Answers, bucket: number): number =>
+  times.slice(bucket).reduce((sum, one) => sum + one, 0);
+
+/** The evidence that the new version never answers some requests. If it has given late answers, more of those may be under way. */
+function hangsIn(sample: Sample): number {
+  const late = (answers: Answers): number => from(answers, bucketOf(1000 * PATIENCE_SEC));
+  const odds = shareIn(sample) / (1 - shareIn(sample));
+  const own = sample.new.unanswered - Math.max(late(sample.new) - odds * late(sample.old), 0);
+  return excessIn(sample, own, Math.max(sample.old.unanswered, 0), LEAST.unanswered);
+}
+
+/** The evidence that the new version takes more than twice as long, or answers far less than its share. */
 function slownessIn(sample: Sample): number {
-  const from = ({ times }: Answers, bucket: number): number =>
-    times.slice(bucket).reduce((sum, one) => sum + one, 0);
   const slow = SLOW_MS.map(bucketOf).map((bucket) =>
     excessIn(sample, from(sample.new, bucket), from(sample.old, bucket - DOUBLING), LEAST.slow),
   );

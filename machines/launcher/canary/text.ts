@@ -39,12 +39,13 @@ export function outcomeText(canary: Canary): string {
   }
 }
 
-function answersText({ requests, errors }: Answers, timed: Answers): string {
+function answersText({ requests, errors, unanswered }: Answers, timed: Answers): string {
   const within = (part: number): number => {
     let left = part * timed.requests;
     return msOf(timed.times.findIndex((count) => (left -= count) <= 0));
   };
   const rate = errors > 0 ? ` = ${Number(((100 * errors) / requests).toPrecision(2))}%` : "";
   const times = timed.requests > 0 ? `, median ${within(0.5)} ms, 95% within ${within(0.95)} ms` : "";
-  return `${plural(requests, "request")}, ${plural(errors, "error")}${rate}${times}`;
+  const waiting = unanswered > 0 ? `, ${unanswered} unanswered` : "";
+  return `${plural(requests, "request")}, ${plural(errors, "error")}${rate}${waiting}${times}`;
 }

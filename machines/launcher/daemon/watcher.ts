@@ -30,7 +30,7 @@ export class Watcher {
   ) {
     this.view = this.listed = viewOf(undefined, host.clock.now());
     this.shutdowns = new Shutdowns(host, () => void this.refresh());
-    this.canaries = new CanaryMarks(host);
+    this.canaries = new CanaryMarks(host, () => void this.refresh());
     this.imageChecks = new ImageChecks(host, () => void this.refresh());
   }
 

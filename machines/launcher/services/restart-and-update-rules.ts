@@ -256,7 +256,7 @@ function decide(
   if (other !== undefined && (definition.stopsFirst || replica.definition.stopsFirst))
     return { wait: `${other.id} must end first` };
   // One failed check must not bring an old version back.
-  const later = others.find((task) => isLaterThan(wanted, task));
+  const later = others.find((task) => isLaterThan(wanted, task) && !task.canary);
   if (later !== undefined) return { standby: `${later.id} runs a later version` };
   // They may still run the replica.
   if (!isSettled)

@@ -21,6 +21,7 @@ local time, replicas_id = 0, nil -- of what was applied last
 local checked = os.time() -- when a load balancer last asked; one may have done so just before this process began
 local tasks = {} -- by name: its "backends" with the port of each, the set of those "ports", their "replicas" as text, and its "hold"
 local slots = {} -- by backend: the "ADDRESS:PORT" of each server in use, when each other one became free, and the replicas without one
+local unanswered = {} -- by the id of a request for a task with a canary: its "route", its "time" and whether it "is_tried" there
 
 local function read(name)
   local file = io.open(RUN .. name)
@@ -225,7 +226,12 @@ core.register_action("hold", { "http-req" }, function(txn)
   local listed, canaries = latest.holds[name], latest.canaries[name]
   local canary = canaries and canaries[port]
   -- At random, because the masters' test relies on that. In turns, every tenth request might be for the same page.
-  if canary and math.random() * 100 < canary.percent then
+  local is_tried = canary and math.random() * 100 < canary.percent
+  if canary then
+    unanswered[txn.f:unique_id()] = { route = name .. ":" .. port, time = os.time(), is_tried = is_tried }
+    txn:set_var("txn.compared", true)
+  end
+  if is_tried then
     txn:set_var("txn.copy", canary[math.random(#canary)])
     return
   end
@@ -276,7 +282,22 @@ core.register_fetches("follow", function(txn)
   txn:set_var("proc.held", (txn:get_var("proc.held") or "") .. files.held)
   follow_all(files, true)
   txn:set_var("proc.held", files.held)
+  if not next(files.canaries) then unanswered = {} end
   return replicas_id or "none"
+end)
+core.register_fetches("answered", function(txn)
+  unanswered[txn.f:unique_id()] = nil
+  return false
+end)
+-- The query is "SERVICE:PORT,FROM,TO". It prints how many requests of those seconds have had no response, as "OLD NEW".
+core.register_fetches("unanswered", function(txn)
+  local route, from, to = txn.sf:query():match("^(.+),(%d+),(%d+)$")
+  local counts = { [false] = 0, [true] = 0 }
+  from, to = tonumber(from), tonumber(to)
+  for _, one in pairs(unanswered) do
+    if one.route == route and one.time >= from and one.time < to then counts[one.is_tried] = counts[one.is_tried] + 1 end
+  end
+  return counts[false] .. " " .. counts[true]
 end)
 core.register_fetches("copy", function(txn)
   local others = (slots[txn.f:be_name()] or {}).others or {}
