@@ -1,11 +1,18 @@
-import { Testing } from "cdktf";
+import { type TerraformStack, Testing } from "cdktf";
 import { limitDataRecord } from "../../cli/deploy/part/records";
 import type { Change } from "../../cli/deploy/summary/changes";
 import { policyItems } from "../../cli/deploy/summary/data-records";
 import { allResourcesOf, type Template } from "../../client/stacks/template";
-import { DataCopyPolicy, type DataCopyPolicyProps, Environment, MesosTask } from "../../lib";
+import {
+  ComposeApplication,
+  DataCopyPolicy,
+  type DataCopyPolicyProps,
+  Environment,
+  MesosTask,
+} from "../../lib";
 import { recordedPolicy } from "../../lib/contracts/copy-policy";
 import { recordedServices } from "../../lib/contracts/data-losses";
+import { writeProject } from "../compose/projects";
 import { testCluster, testStack } from "../support/stacks";
 
 const SQL = "UPDATE users SET name = '${name} 100% é' -- $1";
@@ -25,6 +32,10 @@ function recordWith(
     const volumes = [{ volume: cluster.addVolume("data", { sizeGiB: 1 }), path: "/var/lib/postgresql/data" }];
     new MesosTask(stack, "Database", { cluster, taskName: "db", image: "postgres:17", volumes });
   }
+  return recordIn(stack);
+}
+
+function recordIn(stack: TerraformStack): Record<string, unknown> {
   const inputs = allResourcesOf(JSON.parse(Testing.synth(stack)) as Template).map(({ args }) => args.input);
   return inputs.find((input) => recordedServices(input).length > 0) as Record<string, unknown>;
 }
@@ -38,8 +49,27 @@ it("is recorded with the stack's data, and its texts stay as they are", () => {
     environments: ["staging", "pr-7"],
     clusters: [],
     jobs: [{ task: "db", sql: SQL }],
+    secretFiles: [],
   });
   expect(recordedPolicy(recordWith([]))).toBeUndefined();
+});
+
+it("names the stack's files with secrets in mounted folders, but none that only this computer has", () => {
+  const stack = testStack();
+  const cluster = testCluster(stack);
+  new Environment(stack, "Environment", { names: ["staging"] });
+  new DataCopyPolicy(stack, "Policy", { cluster });
+  const folder = writeProject({
+    "compose.yaml": "services: { web: { image: app:1, env_file: app/keys, volumes: [./app:/app] } }",
+    "app/keys": "API_KEY=secret",
+    "app/keys.staging": "API_KEY=other",
+    "app/.envrc": "export TOKEN=secret",
+  });
+  new ComposeApplication(stack, "Blog", { cluster, applicationName: "blog", files: [folder] });
+
+  expect(recordedPolicy(recordIn(stack))?.secretFiles).toEqual(
+    ["keys", "keys.production"].map((name) => ({ volume: "blog-data", path: `folders/app/${name}` })),
+  );
 });
 
 it("shows in a plan when it comes or goes, and only then", () => {

@@ -74,6 +74,7 @@ export async function rehearseShop(directory: string): Promise<KeptProject> {
     ]);
     write(`${computer}/index.html`, "first");
     write(`${computer}/settings/theme`, `of the ${computer}`);
+    if (computer === "laptop") write("laptop/settings/.env.local", "API_TOKEN=hush-local");
     for (const suffix of suffixes) {
       write(`${computer}/.env${suffix}`, `DB_PASSWORD='hush-${suffix.slice(1) || "production"} "$é'`);
       write(`${computer}/settings/.env${suffix}`, `API_TOKEN=hush-token${suffix}`);

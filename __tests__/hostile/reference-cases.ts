@@ -4,6 +4,7 @@ import {
   DataCopyPolicy,
   type DataCopyPolicyProps,
   Environment,
+  HostCluster,
   MesosCluster,
   MesosTask,
   type ProjectReferenceOptions,
@@ -21,9 +22,15 @@ function refer(stack: TerraformStack, options: ProjectReferenceOptions): void {
 }
 
 function policy(stack: TerraformStack, props: Partial<DataCopyPolicyProps>): void {
-  const cluster = testCluster(stack);
+  const [host, ssh] = [{ host: "192.0.2.11" }, { privateKeyFile: "~/.ssh/home" }];
+  const cluster = new HostCluster(stack, "Hosts", {
+    clusterName: "home",
+    masters: [host],
+    agents: [host],
+    ssh,
+  });
   new Environment(stack, "Environment", { names: ["pr-*"] });
-  const volumes = [{ volume: cluster.addVolume("data", { sizeGiB: 1 }), path: "/var/lib/postgresql/data" }];
+  const volumes = [{ volume: cluster.addVolume("data"), path: "/var/lib/postgresql/data" }];
   new MesosTask(stack, "Database", { cluster, taskName: "db7", image: "postgres:17", volumes });
   new DataCopyPolicy(stack, "Policy", { cluster, ...props });
 }

@@ -9,6 +9,8 @@ export interface CopyPolicy {
   /** The names of the clusters whose production may get the data. */
   readonly clusters: readonly string[];
   readonly jobs: readonly CopyJob[];
+  /** The files with the stack's secrets that its uploads may have. A copy for an environment lacks them. */
+  readonly secretFiles: readonly { readonly volume: string; readonly path: string }[];
 }
 
 /** A change of each copy for an environment. It has either `sql` or `command`. */

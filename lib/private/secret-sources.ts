@@ -107,6 +107,15 @@ export class SecretSources {
     return [...new Set([...listed, ...siblings.filter((file) => this.find(file))])];
   }
 
+  /** The files that the chosen environment reads in a folder, relative to it, whether or not they exist. A file itself is an empty path. */
+  public ownWithin(source: string): string[] {
+    const own = [...this.files].flatMap(([file, { group }]) => (group === this.own ? file : []));
+    const paths = [source, real(source)].flatMap((from) =>
+      own.filter((file) => isWithin(file, from)).map((file) => relative(from, file)),
+    );
+    return [...new Set(paths)].sort();
+  }
+
   /** The group of the environment to which a file belongs. A name like `.env.staging` shows that even if nothing reads the file. */
   public groupOf(path: string): string | undefined {
     const byName = this.groups.find((group) => path.endsWith(`.env.${group}`));

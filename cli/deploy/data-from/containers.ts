@@ -14,6 +14,9 @@ const NETWORK = "sudo unshare --net sh -c 'ip link set lo up && echo $$ && read 
 /** How much of the end of an output is kept, and shown after a failure. */
 const [KEPT_BYTES, SHOWN_LINES] = [1 << 16, 20];
 
+/** MariaDB's errors quote a value of the row, which may be personal. */
+const ROW_VALUE = /(?<=Duplicate entry |value: )'.*?'(?= for |$)/gm;
+
 /** One command in a container of its own. */
 export interface Command extends Omit<CopyRequest, "volumes" | "localNames"> {
   /** The subject of the error if it fails, like `the job in blog-db`. */
@@ -128,7 +131,7 @@ export class Containers implements AsyncDisposable {
       const { exitCode, message } = cause as ProgramError;
       const text = [...this.site.secrets].reduce(
         (rest, one) => rest.replaceAll(one, "[secret]"),
-        end.toString(),
+        end.toString().replace(ROW_VALUE, "'…'"),
       );
       const lines = (text.trim() || message).split("\n").slice(-SHOWN_LINES).map(printable);
       const heading = `${title} has failed${exitCode ? ` with exit code ${exitCode}` : ""}:`;

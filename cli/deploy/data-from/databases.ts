@@ -71,7 +71,14 @@ const POSTGRES: Engine = {
   },
   isReady: "pg_isready --quiet --host=127.0.0.1",
   login: postgresLogin,
-  client: () => ["psql", "--no-psqlrc", "--quiet", "--set=ON_ERROR_STOP=1"],
+  // The details of an error would show the row.
+  client: () => [
+    "psql",
+    "--no-psqlrc",
+    "--output=/dev/null",
+    "--set=ON_ERROR_STOP=1",
+    "--set=VERBOSITY=terse",
+  ],
 };
 
 const MARIADB_SETTINGS = ["USER", "DATABASE", "PASSWORD", "ROOT_PASSWORD"];

@@ -33,7 +33,7 @@ import { Preparation } from "./prepare";
 import { isFolder, type Source, sourceElsewhere } from "./source";
 import { deployedTarget, readTarget, type Target } from "./target";
 import { Timings } from "./text";
-import { requireSpace, unpackCopy } from "./transfer";
+import { unpackCopy } from "./transfer";
 
 /** How long a finished copy waits for a colleague's deploy to release the cluster's lock, and how often it asks, in seconds. */
 const [LOCK_WAIT_SEC, LOCK_POLL_SEC] = [600, 5];
@@ -107,14 +107,13 @@ class DataDeploy {
     volumes: readonly LockedVolume[],
   ): Promise<void> {
     const { source, transfers } = approved;
-    if (approved.needsVolumes) await requireSpace(source, cluster, transfers);
     for (const [index, transfer] of transfers.entries()) {
-      const [volume, { from, to, bytes }] = [volumes[index] as LockedVolume, transfer];
+      const [volume, { from, bytes }] = [volumes[index] as LockedVolume, transfer];
       await this.timings.time("copy", `${from.name}, ${sizeText(bytes)}`, () =>
-        unpackCopy(source, cluster, volume, transfer),
+        unpackCopy(source, cluster, volume, [transfer, ...transfers.slice(index + 1)]),
       );
-      if (this.target.environment !== PRODUCTION && to.foreignSecrets.length > 0)
-        await runLockedAction(cluster, volume, "leave-out", ...to.foreignSecrets);
+      if (this.target.environment !== PRODUCTION)
+        await runLockedAction(cluster, volume, "leave-out", ...transfer.secretFiles);
     }
     await this.inFreeSession(async (session) => {
       await this.install(session, approved, cluster);

@@ -17,6 +17,8 @@ export interface CopiedVolume {
   readonly to: TargetVolume;
   /** Whether a service of the source may write to it. If not, nothing has to pause. */
   readonly isInUse: boolean;
+  /** The paths of the source's files with secrets. */
+  readonly secretFiles: readonly string[];
 }
 
 /** A service or a job of the target, whose container works on the copy. */
@@ -53,7 +55,10 @@ export function planCopy(source: Source, target: Target): CopyPlan {
   const volumes = all.flatMap((from) => {
     const to = target.volumes.find(({ name }) => name === ownName(source, target, from.name));
     const isInUse = usersOf(source, from).some(({ isJob, isStopped }) => !isJob && !isStopped);
-    return to === undefined ? [] : { from, to, isInUse };
+    const secretFiles = source.manifests
+      .flatMap(({ copies }) => copies?.secretFiles ?? [])
+      .flatMap(({ volume, path }) => (volume === from.name ? path : []));
+    return to === undefined ? [] : { from, to, isInUse, secretFiles };
   });
   if (volumes.length === 0) throw noCommonVolume(source, target, all);
   const policies = new Set(volumes.map(({ from }) => requirePolicy(source, target, from)));

@@ -30,8 +30,6 @@ export interface TargetVolume {
   readonly agent: string;
   /** The folders of its uploads in the synthesized stack. */
   readonly uploads: readonly string[];
-  /** The paths in it at which the uploads of other environments have their secrets. */
-  readonly foreignSecrets: readonly string[];
 }
 
 /** @throws Error with the fix, unless exactly one of these synthesized stacks has volumes, on one cluster */
@@ -60,7 +58,6 @@ function targetsIn(project: string, stack: string): Target[] {
       name,
       agent,
       uploads: uploads.get(own)?.map(({ directory }) => directory) ?? [],
-      foreignSecrets: uploads.get(own)?.flatMap(({ manifest }) => manifest.withdrawn ?? []) ?? [],
     }));
     if (volumes.length === 0) return [];
     return {

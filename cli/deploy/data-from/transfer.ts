@@ -78,6 +78,10 @@ async function findBackup({ cluster }: Source, volume: DeployedVolume, id?: stri
     throw new Error(
       `there is no backup of ${name} in ${repositories.map(({ title }) => title).join(" or ")}`,
     );
+  if (backup.bytes === undefined)
+    throw new Error(
+      `restic has not reported the size of the backup ${backup.short_id}, so it may not fit; run this command again`,
+    );
   // The policy and its jobs are for this volume alone.
   if (backup.paths.join() === `/${name}.tar`) return backup;
   throw new Error(
@@ -101,22 +105,29 @@ export async function requireSpace(
   const problem = spaceProblem(demands);
   if (problem !== undefined)
     throw new Error(
-      `${problem}, so nothing was copied. Grow that disk, with 'sizeGiB' on AWS, or delete the old data that this lists: ${commandAdvice("volumes")}`,
+      `${problem}, so the data is unchanged. Grow that disk, with 'sizeGiB' on AWS, or delete the old data that this lists: ${commandAdvice("volumes")}`,
     );
 }
 
-/** The source's services pause as for a backup. On one agent, the data does not travel through this computer. */
+/**
+ * The source's services pause as for a backup. On one agent, the data does not travel through this computer.
+ *
+ * @param remaining this volume's transfer, and those after it
+ * @throws Error if they no longer fit. Copies of one volume wait for each other, so two previews cannot count on the same space
+ */
 export async function unpackCopy(
   source: Source,
   cluster: DeployedCluster,
   volume: LockedVolume,
-  { origin, backup, isInUse }: Transfer,
+  remaining: readonly [Transfer, ...Transfer[]],
 ): Promise<void> {
-  if (backup !== undefined) return unpackBackup(cluster, volume, backup);
+  const [{ origin, backup, isInUse }] = remaining;
   // Stopped services need no local copy, so data that fills most of its disk can move too.
   const read = [isInUse ? "copy" : "stream", origin.folder, origin.resource];
   await withVolumeLock(source.cluster, origin, { kind: "backup" }, async () => {
-    if (isOneAgent([source.cluster, origin.host], [cluster, volume.host]))
+    await requireSpace(source, cluster, remaining);
+    if (backup !== undefined) await unpackBackup(cluster, volume, backup);
+    else if (isOneAgent([source.cluster, origin.host], [cluster, volume.host]))
       await volumeData(cluster, volume.host, "pull", volume.folder, volume.operation, ...read);
     else await unpack(cluster, volume, outputOf(startVolumeData(source.cluster, origin.host, ...read)));
   });

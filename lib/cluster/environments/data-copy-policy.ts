@@ -1,5 +1,7 @@
+import { posix } from "node:path";
+import { TerraformStack } from "cdktf";
 import { Construct } from "constructs";
-import type { CopyJob } from "../../contracts/copy-policy";
+import type { CopyJob, CopyPolicy } from "../../contracts/copy-policy";
 import type { ServiceData } from "../../contracts/data-losses";
 import { SQL_PROGRAMS } from "../../contracts/database-images";
 import { isEnvironment } from "../../contracts/environment-format";
@@ -9,11 +11,13 @@ import { checkedProps } from "../../private/checked-props";
 import { environmentAround, environmentsOf, nameOn } from "../../private/environments";
 import { validateOwnerName } from "../../private/owner-name";
 import { validateKind, validateKinds, validateKnownText } from "../../private/property-kinds";
+import { SecretSources } from "../../private/secret-sources";
 import { atSynth } from "../../private/synth-output";
 import { invalid, validateCount, validateKnownList } from "../../private/value-checks";
 import type { IMesosCluster } from "../../task/i-mesos-cluster";
 import { validateStack } from "../../task/properties/resolve-task";
-import { DataRecord } from "../../workloads/image-volumes/data-record";
+import { VolumeUpload } from "../../task/volumes/uploads/volume-upload";
+import { DataRecord, volumeNameOf } from "../../workloads/image-volumes/data-record";
 
 /** The most entries of each list. */
 const MOST_ENTRIES = 20;
@@ -86,10 +90,26 @@ export class DataCopyPolicy extends Construct {
         "a stack must have one DataCopyPolicy for a cluster, got two; merge them",
       );
     const own = jobs.map(({ taskName, sql, command }) => ({ task: nameOn(cluster, taskName), sql, command }));
-    record.copies = { environments: [...environments], clusters: [...clusters], jobs: structuredClone(own) };
-    // A branch may leave tasks out, and must still deploy.
-    if (environmentAround(this) === undefined) atSynth(this, () => validateTasks(this, own, record.services));
+    const policy = structuredClone({ environments, clusters, jobs: own });
+    record.copies = { ...policy, secretFiles: [] };
+    atSynth(this, () => {
+      // A branch may leave tasks out, and must still deploy.
+      if (environmentAround(this) === undefined) validateTasks(this, own, record.services);
+      record.copies = { ...policy, secretFiles: secretFilesOf(this) };
+    });
   }
+}
+
+/** The same on every computer, whichever of the files it has. */
+function secretFilesOf(scope: Construct): CopyPolicy["secretFiles"] {
+  const uploads = TerraformStack.of(scope)
+    .node.findAll()
+    .filter((one) => one instanceof VolumeUpload);
+  return uploads.flatMap(({ props: { volume, subPath, source } }) =>
+    SecretSources.of(scope)
+      .ownWithin(source)
+      .map((path) => ({ volume: volumeNameOf(volume), path: posix.join(subPath, path) })),
+  );
 }
 
 function validatePolicy(scope: Construct, props: DataCopyPolicyProps): DataCopyPolicyProps {

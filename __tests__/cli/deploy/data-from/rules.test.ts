@@ -50,7 +50,7 @@ function dataOf({ name, image = "", volumes = [] }: TaskSpec): ServiceData {
 function production(services: Services, policy?: Partial<CopyPolicy>, more: Partial<Source> = {}): Source {
   const specs = specsIn("production", services);
   const owners = [{ ...OWNER, kind: "service" } as const];
-  const copies = policy && { environments: NAMES, clusters: [], jobs: [], ...policy };
+  const copies = policy && { environments: NAMES, clusters: [], jobs: [], secretFiles: [], ...policy };
   return {
     name: "production",
     cluster: { scope: { names: NAMES, chosen: "production" } } as Partial<DeployedCluster> as DeployedCluster,
@@ -83,7 +83,7 @@ function target(environment: string, services: Services): Target {
     .flatMap((spec) => spec.volumes ?? [])
     .map(({ folder, resource }) => {
       const name = basename(folder);
-      return [name, { name, agent: resource.replace(/.*@/, ""), uploads: [], foreignSecrets: [] }] as const;
+      return [name, { name, agent: resource.replace(/.*@/, ""), uploads: [] }] as const;
     });
   return {
     environment,
@@ -141,6 +141,17 @@ describe("the volumes", () => {
     const plan = planCopy(source, target("staging", { ...BLOG, added: { mounts: ["added/a:/a"] } }));
 
     expect(plan).toMatchObject({ onlyInSource: ["old"], onlyInTarget: ["staging-added"] });
+  });
+
+  it("lose the files that the source names as its secrets", () => {
+    const secretFiles = [
+      { volume: "data", path: "binds/app/prod.env" },
+      { volume: "other", path: "key" },
+    ];
+
+    expect(planCopy(production(BLOG, { secretFiles }), target("staging", BLOG)).volumes).toMatchObject([
+      { secretFiles: ["binds/app/prod.env"] },
+    ]);
   });
 
   it("must have a name in common", () => {
