@@ -1,6 +1,7 @@
 import { Command, Option } from "commander";
 import { cluster } from "../../client/cluster/chosen-cluster";
 import type { DeployedCluster } from "../../client/cluster/deployed-cluster";
+import { queryJobs } from "../../client/cluster/jobs";
 import { mastersOf } from "../../client/cluster/launcher";
 import { declaredReplicas } from "../../client/cluster/replicas";
 import { serviceNames } from "../../client/cluster/service-names";
@@ -15,28 +16,38 @@ import { newSignature } from "../../client/cluster/releases/checkout";
 export const command: Command = new Command("stop")
   .description(
     "Stop services. Each stays stopped, even if a master reboots, until you start it, " +
-      "a deploy changes it, or you run deploy --repair. A Compose service stops before those that it depends on.",
+      "a deploy changes it, or you run deploy --repair. A Compose service stops before those that it depends on. " +
+      "With --jobs, the same holds for jobs, but run also resumes a job's schedule.",
   )
   .argument("[service...]", "or applications")
   .addOption(new Option("--all", "stop all services").conflicts("remove"))
+  .addOption(new Option("--jobs", "end the runs of all jobs, and stop their schedules").conflicts("remove"))
   .option("--remove", "remove services or jobs that belong to no stack")
   .addHelpText(
     "after",
     clusterHelp("all are stopped", "a master could not be reached, and may start them again"),
   )
-  .action(async (typed: string[], options: { all?: boolean; remove?: boolean }) => {
+  .action(async (typed: string[], options: { all?: boolean; jobs?: boolean; remove?: boolean }) => {
     // An empty variable in a script must not stop everything.
-    if ((typed.length === 0) !== (options.all === true))
+    if (options.all ? typed.length > 0 : typed.length === 0 && !options.jobs)
       throw new Error("name the services to stop, or use --all");
     const deployed = await cluster();
     if (options.remove) {
       for (const name of typed) await remove(deployed, name);
       return;
     }
-    const names = await inOrder(deployed, typed);
+    const services = options.all || typed.length > 0 ? await inOrder(deployed, typed) : [];
+    // first, or a run would fail for lack of its database
+    const names = [...(options.jobs ? await jobsToStop(deployed) : []), ...services];
     await recordChange(deployed, { action: "stop", names });
     for (const service of names) await stop(deployed, service);
   });
+
+async function jobsToStop(cluster: DeployedCluster): Promise<string[]> {
+  const { jobs, isUnknown } = await queryJobs(cluster);
+  if (isUnknown) throw new Error("no master has listed the jobs, so nothing was stopped");
+  return jobs.map(({ job }) => job);
+}
 
 /** As under Docker Compose, a service can still use its database while it shuts down. */
 async function inOrder(cluster: DeployedCluster, typed: readonly string[]): Promise<string[]> {

@@ -49,6 +49,8 @@ const DECLARATIONS = [
     spec: { container: { archive: "a" } },
     restartsOthers: false,
   },
+  { name: "report", isJob: true, isStopped: true },
+  { name: "backup", isJob: true, isStopped: true, stoppedFor: { kind: "restore" } },
 ];
 
 const { directory, remove } = temporaryDirectory();
@@ -70,6 +72,7 @@ beforeAll(() => {
       declarations*) echo '${JSON.stringify(DECLARATIONS)}' ;;
       service-log*'["blog-db"],"lines":10'*) event '${JSON.stringify({ source: "blog-db-1 stdout", lines: Array.from({ length: 10 }, (_, index) => `${index + 1} | x`) })}' ;;
       suspend-starts*) sleep 0.2; echo SUSPENDED >>calls; event '"suspended"' ;;
+      jobs*) echo '[{"job":"report"}]' ;;
       stop*) echo STOPPED >>calls ;;`)}
     case $* in
       *192.0.2.7*NODE_ADDRESS*) echo 'Permission denied' >&2; exit 255 ;;
@@ -236,7 +239,21 @@ describe("stop and start", () => {
     expect(run("stop", "web", "db").asked("stop")).toEqual(["blog-web", "blog-db"]);
   });
 
-  it("start takes the stopped services if none is named", () => {
-    expect(run("start").asked("start")).toEqual(["blog-mail"]);
+  it.each([
+    [["--all"], ["blog-cache", "blog-db", "blog-mail", "blog-web"]],
+    [["--jobs"], ["report"]],
+    [
+      ["--jobs", "web"],
+      ["report", "blog-web"],
+    ],
+  ])("stop %j stops %j", (args, stopped) => {
+    expect(run("stop", ...args).asked("stop")).toEqual(stopped);
+  });
+
+  it.each([
+    [[], ["blog-mail", "report"]],
+    [["mail"], ["blog-mail"]],
+  ])("start %j starts %j", (names, started) => {
+    expect(run("start", ...names).asked("start")).toEqual(started);
   });
 });
