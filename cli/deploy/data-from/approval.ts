@@ -5,6 +5,13 @@ import { refuseUnfinishedRecovery } from "../../../client/cluster/state-copy";
 import { print } from "../../../client/terminal/print";
 import { isProvisionerType } from "../../../client/terraform/plan";
 import type { PlannedStack, StackRunner } from "../../../client/terraform/stack-runner";
+import {
+  dataLosses,
+  knownServices,
+  lossText,
+  mountsOf,
+  type ServiceData,
+} from "../../../lib/contracts/data-losses";
 import { PRODUCTION } from "../../../lib/contracts/environment-format";
 import { asWord } from "../../../lib/contracts/manifest-format";
 import { answerTo, confirm, showPlan } from "../apply";
@@ -16,7 +23,7 @@ import type { DeployPlan } from "../summary";
 import { changesOf, isDeleted } from "../summary/changes";
 import { declarationsOn } from "../summary/masters";
 import { type CopyPlan, planCopy } from "./rules";
-import { manifestsOn, type Source, sourceBeside } from "./source";
+import { isFolder, manifestsOn, type Source, sourceBeside } from "./source";
 import { deployedTarget, type Target } from "./target";
 import { planLines } from "./text";
 import { findTransfers, requireSpace, type Transfer } from "./transfer";
@@ -57,7 +64,7 @@ export async function approveCopy(
 ): Promise<Approved | undefined> {
   refuseUnfinishedRecovery();
   // before any machine is created
-  if (typeof origin !== "string") planCopy(origin, target);
+  if (typeof origin !== "string") refuseLosses(origin, target, planCopy(origin, target));
   const runners = session.chosen.map(session.runnerOf);
   const index = runners.findIndex(({ name }) => name === target.stack);
   if (index > 0) await deployStacks(session, runners.slice(0, index), { ...options, skipUrlCheck: true });
@@ -81,6 +88,23 @@ export async function approveCopy(
   planLines({ source, target }, plan, transfers, existing).forEach(print);
   await ask(source, target, options, session.stop.signal);
   return { source, target, plan, transfers, shown, needsVolumes, isNew: deployed === undefined };
+}
+
+/** A production goes on with the data, so its program counts as an edit of the source's: no service may start on an empty folder. */
+function refuseLosses(source: Source, target: Target, { volumes }: CopyPlan): void {
+  if (target.environment !== PRODUCTION || !isFolder(source.name)) return;
+  const copied = volumes.map(({ from }) => from.name);
+  const moves = (service: ServiceData): boolean =>
+    target.data.some(({ task }) => task === service.task) ||
+    mountsOf(service).some(({ volume }) => copied.includes(volume));
+  const before = knownServices(source.manifests.flatMap(({ services }) => services)).filter(
+    (service) => source.declarations.has(service.task) && moves(service),
+  );
+  const losses = dataLosses(before, target.data).filter(({ from }) => from !== undefined);
+  if (losses.length > 0)
+    throw new Error(
+      `this program would not use all data of ${source.name}, so nothing was changed. Compared with that program:\n${lossText(losses)}`,
+    );
 }
 
 async function planWhole(session: Session, runner: StackRunner, options: DataOptions): Promise<DeployPlan> {

@@ -19,6 +19,7 @@ import { print, progress } from "../../../client/terminal/print";
 import type { PlannedStack, StackRunner } from "../../../client/terraform/stack-runner";
 import { PRODUCTION } from "../../../lib/contracts/environment-format";
 import { asWord } from "../../../lib/contracts/manifest-format";
+import { shellWord } from "../../../lib/contracts/shell-word";
 import { sizeText } from "../../../lib/contracts/upload-format";
 import { readChoice } from "../chosen-services";
 import { chosenStacks } from "../chosen-stacks";
@@ -48,6 +49,10 @@ export async function deployWithData(
   const { stacks, services } = readChoice(names);
   if (services.size > 0)
     throw new Error("--data-from restarts all services, so name an environment or a stack, and no service");
+  if (!isFolder(typed) && projectEnvironments(project) === undefined)
+    throw new Error(
+      `--data-from must be a project's folder, like ../${typed}, because this program has no Environment; docs/environments.md shows how to add one`,
+    );
   const from = isFolder(typed) ? typed : otherEnvironment(project, typed, "--data-from").name;
   const chosen = chosenStacks(readManifest(project), stacks, [], projectEnvironments(project)?.names);
   const target = readTarget(
@@ -59,6 +64,10 @@ export async function deployWithData(
       `a production gets other data only if you type the name of its cluster; add --confirm-cluster NAME`,
     );
   await new DataDeploy(names, stacks, target, options).run(from);
+}
+
+function copyFlags({ dataFrom = "", backup = [] }: DataOptions): string[] {
+  return [`--data-from ${shellWord(dataFrom)}`, ...backup.map((id) => `--backup ${shellWord(id)}`)];
 }
 
 /** The cluster's lock is free while the data travels, so that a long copy does not keep production from deploying. */
@@ -193,7 +202,16 @@ class DataDeploy {
   }
 
   private inSession(work: (session: Session) => Promise<void>): Promise<void> {
-    return inSession(this.names, { ...this.options, stacks: this.stacks }, () => this.afterStop(), work);
+    const flagsNow = (): string[] => (this.phase === "switched" ? [] : copyFlags(this.options));
+    const options = {
+      ...this.options,
+      stacks: this.stacks,
+      // for the advice after a failure: until the switch, a plain deploy would start the services without the data
+      get flags() {
+        return flagsNow();
+      },
+    };
+    return inSession(this.names, options, () => this.afterStop(), work);
   }
 
   private async inFreeSession(work: (session: Session) => Promise<void>): Promise<void> {

@@ -1,6 +1,6 @@
 /** The plan of a copy, and the report of how long its phases took. */
 import { describeBackup } from "../../../client/cluster/volumes/backups";
-import { progress } from "../../../client/terminal/print";
+import { COMMAND, progress } from "../../../client/terminal/print";
 import { printable, textTable } from "../../../client/terminal/text";
 import { PRODUCTION } from "../../../lib/contracts/environment-format";
 import { sizeText } from "../../../lib/contracts/upload-format";
@@ -50,9 +50,7 @@ export function planLines(
   ];
   const remarks = [
     isLive && `The services of ${source.name} pause as for a backup.`,
-    isLive &&
-      environment === PRODUCTION &&
-      "WARNING: they go on afterwards, so the copy lacks their later writes.",
+    environment === PRODUCTION && laterWrites(source),
     environment !== PRODUCTION &&
       jobs.length === 0 &&
       `No job changes the copy, so ${environment} gets all personal data.`,
@@ -60,6 +58,18 @@ export function planLines(
   ];
   const lines = [...textTable(["", "", ""], rows).slice(1), ...remarks.filter(Boolean)];
   return ["", `Data from ${printable(source.name)}:`, ...lines.map((line) => `  ${line}`)];
+}
+
+/** A job without a schedule runs only when someone asks for it. */
+function laterWrites({ name, declarations }: Source): string | false {
+  const active = [...declarations.values()]
+    .filter(({ isStopped, isJob, spec }) => !isStopped && (!isJob || spec?.job?.schedule))
+    .map((one) => one.name);
+  return (
+    active.length > 0 &&
+    `WARNING: ${name} goes on running ${active.join(", ")}, so the copy lacks their later writes. ` +
+      `Before the last copy of a move, run there: npx ${COMMAND} stop --all --jobs`
+  );
 }
 
 /** The phases of one command. */
