@@ -30,7 +30,7 @@ Parts, each a folder of Jest tests in __tests__/drills:
   applications
              runs WordPress, Wagtail and four more from Compose files, and checks their data after kills, updates, a restore and a reboot
   everyday   installs the last commit from a git URL, and types the commands of everyday work against WordPress and Wagtail
-  one-server runs WordPress and MariaDB on one host that is master and agent, reboots and renews it, and adds hosts
+  one-server runs WordPress and MariaDB on one host that is master and agent, reboots and renews it, and adds hosts; moves PostgreSQL to AWS
   rented     runs the README's program and the guide; on Debian 13, the README's blog with a key in ssh-agent, and a host with uutils during an upgrade
   disasters  loses the laptop, the server and both, and recovers PostgreSQL from backups in a real S3 server
   docker     runs the same Compose files under a private Docker engine and on one server, and compares what containers and visitors see

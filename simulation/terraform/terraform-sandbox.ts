@@ -3,6 +3,7 @@ import type { Socket } from "node:net";
 import * as path from "node:path";
 import type { SimulatedAccount } from "../aws/account/simulated-account";
 import { formatAddress, parseAddress } from "../../lib/contracts/ipv4";
+import { isProject } from "../../client/stacks/cdktf-json";
 import { readStacksAround, writeStacksAround } from "../../client/stacks/stack-files";
 import type { Template } from "../../client/stacks/template";
 import { OWN_PROGRAMS } from "../../client/terminal/find-program";
@@ -168,7 +169,7 @@ export class TerraformSandbox {
     const state = () => JSON.stringify([variables, ...stacks]);
     // Terraform is started several times for one deployment
     if (stacks.size === 0 || this.done.get(folder) === state()) return "";
-    const foreign = storeStatesIn(this.options.project, stacks, this.options.s3Port);
+    const foreign = storeStatesIn(this.projectOf(folder), stacks, this.options.s3Port);
     const names = [...new Set([path.basename(folder), ...this.together])].filter((name) => stacks.has(name));
     const problems: string[] = [];
     // before any host boots, because real images need the tasks' network
@@ -184,6 +185,13 @@ export class TerraformSandbox {
     writeStacksAround(folder, stacks);
     this.done.set(folder, state());
     return "";
+  }
+
+  /** A test may create more projects in the rehearsal's folder. Each keeps its own states. */
+  private projectOf(stackFolder: string): string {
+    const { directory, project } = this.options;
+    const [top = ""] = path.relative(directory, stackFolder).split(path.sep);
+    return top !== ".." && isProject(path.join(directory, top)) ? path.join(directory, top) : project;
   }
 
   private evaluatorOf(stack: Template, variables: Project["variables"]): Evaluate {
