@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { scriptLine } from "../../client/cluster/ssh/stream";
 import { SEAL } from "../../machines/protocol/backup-format";
 import { VOLUME_CLAIMS } from "../../lib/contracts/claims";
 import { TABLE_NAME } from "../../machines/agent/addresses/rules";
@@ -68,4 +69,8 @@ describe("a script that repeats a value of the TypeScript code", () => {
       find("development/bench/launcher/simulated-mesos.ts", /EXECUTE_PORT = (\d+)/),
     );
   });
+});
+
+it("sends the longest script in a command line that leaves space for arguments in one packet of SSH", () => {
+  expect(scriptLine(join(__dirname, "../../client/cluster/bin/volume-data"), []).length).toBeLessThan(25_000);
 });

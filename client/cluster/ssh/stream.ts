@@ -5,6 +5,7 @@ import { basename } from "node:path";
 import { createInterface } from "node:readline";
 import { Readable, type Writable } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
+import { gzipSync } from "node:zlib";
 import { shellWord } from "../../../lib/contracts/shell-word";
 import { onEndSignals } from "../../terminal/interrupt";
 import type { DeployedCluster } from "../deployed-cluster";
@@ -82,9 +83,9 @@ export function detachedStreamOn(cluster: DeployedCluster, host: string, command
   return streamWith(openedLogin(cluster, host), host, command, true);
 }
 
-/** The command that runs a local script as root. */
+/** The command that runs a local script as root. It is compressed, because an SSH server need not accept more than 35,000 bytes. */
 export function scriptLine(file: string, args: readonly string[]): string {
-  const script = `eval "$(echo ${readFileSync(file).toString("base64")} | base64 -d)"`;
+  const script = `eval "$(echo ${gzipSync(readFileSync(file)).toString("base64")} | base64 -d | gzip -d)"`;
   return ["sudo", "bash", "-c", script, basename(file), ...args].map(shellWord).join(" ");
 }
 
