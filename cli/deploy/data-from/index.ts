@@ -31,7 +31,8 @@ import { inSession, type Session } from "../session";
 import { declarationsOn } from "../summary/masters";
 import { approveCopy, type Approved, type DataOptions, exceeds } from "./approval";
 import { Preparation } from "./prepare";
-import { isFolder, type Source, sourceElsewhere } from "./source";
+import { type CopyPlan, planCopy } from "./rules";
+import { isFolder, type Source, sourceElsewhere, sourceOn } from "./source";
 import { deployedTarget, readTarget, type Target } from "./target";
 import { Timings } from "./text";
 import { unpackCopy } from "./transfer";
@@ -70,10 +71,21 @@ function copyFlags({ dataFrom = "", backup = [] }: DataOptions): string[] {
   return [`--data-from ${shellWord(dataFrom)}`, ...backup.map((id) => `--backup ${shellWord(id)}`)];
 }
 
+/** The source may have deployed while the data travelled, for example a new column with personal data, and a job for it. */
+async function requireSamePolicy({ source, target, plan }: Approved): Promise<void> {
+  const jobsOf = ({ jobs }: CopyPlan) =>
+    JSON.stringify(jobs.map(({ task, sql, command }) => [task, sql, command]));
+  const present = planCopy(await sourceOn(source.cluster, source.name, source.isBeside), target);
+  if (jobsOf(present) !== jobsOf(plan))
+    throw new Error(
+      `${source.name} has deployed other jobs for its copies meanwhile; run this command again`,
+    );
+}
+
 /** The cluster's lock is free while the data travels, so that a long copy does not keep production from deploying. */
 class DataDeploy {
   private readonly timings = new Timings();
-  private phase: "untouched" | "stopped" | "installed" | "switching" | "switched" = "untouched";
+  private phase: "approved" | "untouched" | "stopped" | "installed" | "switching" | "switched" = "approved";
 
   constructor(
     private readonly names: readonly string[],
@@ -97,7 +109,7 @@ class DataDeploy {
     try {
       await withVolumeLocks(cluster, volumes, operation, (locked) => this.fill(approved, cluster, locked));
     } finally {
-      if (this.phase !== "switched") progress(this.outcome());
+      if (this.phase !== "approved" && this.phase !== "switched") progress(this.outcome());
     }
   }
 
@@ -116,6 +128,7 @@ class DataDeploy {
     volumes: readonly LockedVolume[],
   ): Promise<void> {
     const { source, transfers } = approved;
+    this.phase = "untouched";
     for (const [index, transfer] of transfers.entries()) {
       const [volume, { from, bytes }] = [volumes[index] as LockedVolume, transfer];
       await this.timings.time("copy", `${from.name}, ${sizeText(bytes)}`, () =>
@@ -125,14 +138,16 @@ class DataDeploy {
         await runLockedAction(cluster, volume, "leave-out", ...transfer.secretFiles);
     }
     await this.inFreeSession(async (session) => {
+      await requireSamePolicy(approved);
       await this.install(session, approved, cluster);
       const declarations = await this.declarations(cluster);
       await new Preparation({ cluster, declarations, volumes }, this.timings, session.stop.signal).run(
         approved.plan,
       );
-      session.stop.signal.throwIfAborted();
-      this.phase = "switching";
-      await switchAll(cluster, volumes);
+      await switchAll(cluster, volumes, () => {
+        session.stop.signal.throwIfAborted();
+        this.phase = "switching";
+      });
       this.phase = "switched";
       for (const volume of volumes) await repeatUploads(cluster, volume);
       await this.start(session, approved, cluster);

@@ -71,7 +71,8 @@ export async function sourceElsewhere(name: string, options: LoginOptions): Prom
   return sourceOn(cluster, name, false);
 }
 
-async function sourceOn(cluster: DeployedCluster, name: string, isBeside: boolean): Promise<Source> {
+/** @throws Error if its masters do not answer */
+export async function sourceOn(cluster: DeployedCluster, name: string, isBeside: boolean): Promise<Source> {
   const [declarations, manifests] = await Promise.all([declarationsOn(cluster), manifestsOn(cluster)]);
   if (declarations === undefined)
     throw new Error(

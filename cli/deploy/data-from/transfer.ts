@@ -123,7 +123,7 @@ export async function unpackCopy(
 ): Promise<void> {
   const [{ origin, backup, isInUse }] = remaining;
   // Stopped services need no local copy, so data that fills most of its disk can move too.
-  const read = [isInUse ? "copy" : "stream", origin.folder, origin.resource];
+  const read = [isInUse ? "copy" : "stream-unused", origin.folder, origin.resource];
   await withVolumeLock(source.cluster, origin, { kind: "backup" }, async () => {
     await requireSpace(source, cluster, remaining);
     if (backup !== undefined) await unpackBackup(cluster, volume, backup);

@@ -7,6 +7,7 @@ import type { DeployedCluster } from "../deployed-cluster";
 import {
   detachedStreamOn,
   feed,
+  firstLine,
   outputOf,
   type ProgramError,
   scriptLine,
@@ -132,17 +133,33 @@ export async function switchData(
   return reportOld(volume, await runLockedAction(cluster, volume, "switch", to, old, mark));
 }
 
-/** Switches volumes to their unpacked data. Those of one agent change together, even if this command is killed. */
-export async function switchAll(cluster: DeployedCluster, volumes: readonly LockedVolume[]): Promise<void> {
+/**
+ * Switches volumes to their unpacked data. No agent begins before all are ready, and each then goes on even if this command is killed.
+ *
+ * @param onReady is called just before that; if it throws, the data stays unchanged
+ */
+export async function switchAll(
+  cluster: DeployedCluster,
+  volumes: readonly LockedVolume[],
+  onReady?: () => void,
+): Promise<void> {
   const calls = new Map<string, string[]>();
   for (const volume of volumes) {
     const { old } = namesOfSwitch(await listingOf(cluster, volume));
-    calls.getOrInsert(volume.host, []).push(volume.folder, volume.operation, "incoming", old, "");
+    calls.getOrInsert(volume.host, ["switch-all"]).push(volume.folder, volume.operation, "incoming", old, "");
   }
-  const printed = await Promise.all(
-    [...calls].map(([host, args]) => volumeData(cluster, host, "switch", ...args)),
+  const sessions = [...calls].map(([host, args]) =>
+    detachedStreamOn(cluster, host, scriptLine(SCRIPT, args)),
   );
-  const olds = printed.flatMap((lines) => lines.split("\n"));
+  let olds: string[];
+  try {
+    olds = (await Promise.all(sessions.map(firstLine))).flatMap((line) => line.split(" "));
+    onReady?.();
+    for (const { input } of sessions) input.write("\n");
+  } finally {
+    for (const { input } of sessions) input.end();
+  }
+  await Promise.all(sessions.map(({ ended }) => ended));
   for (const volume of volumes)
     reportOld(volume, olds.find((old) => path.dirname(old) === volume.folder) ?? "");
 }

@@ -4,9 +4,10 @@ import type { Sandbox } from "../../../rootfs/sandbox";
 
 /**
  * `pack` and `unpack` have a moment for each 250 KiB that tar handles, and `send` for each 250 KiB that leave the agent. `switch` has one
- * before each command of the script that swaps the folders.
+ * before each command of the script that swaps the folders, and `call` before each ssh. In a `pull`, both tars have moments.
  */
-export type Phase = "pack" | "send" | "unpack" | "switch";
+const PHASES = ["pack", "send", "unpack", "switch", "call"] as const;
+export type Phase = (typeof PHASES)[number];
 
 /** The program `moment PHASE`. The size of the file `hold-PHASE` counts the moments that are to pass. */
 const MOMENT = `#!/usr/bin/perl
@@ -17,12 +18,12 @@ elsif (unlink $hold) { symlink "$$ " . getppid, $held; select undef, undef, unde
 
 /** The bash that gives the script `volume-data` its moments. Unless a test waits for one, it changes nothing. */
 const HOOKS = `for phase in pack unpack; do
-  [[ -e ~/hold-$phase && $phase/$1 == @(pack/copy|pack/stream|unpack/unpack|unpack/fetch) ]] || continue
+  [[ -e ~/hold-$phase && $phase/$1 == @(pack/copy|pack/stream*|unpack/unpack|unpack/fetch|*/pull) ]] || continue
   export TAR_OPTIONS="--checkpoint=25 --checkpoint-action='exec=exec moment $phase'"
 done
-if [[ -e ~/hold-switch && $1 == switch ]]; then
+if [[ -e ~/hold-switch && $1 == switch?(-all) ]]; then
   set -T
-  trap '[[ \${FUNCNAME:-} != @(switch|settle|link_records) ]] || moment switch' DEBUG
+  trap '[[ \${FUNCNAME:-} != @(switch?(_all)|settle|link_records) ]] || moment switch' DEBUG
 fi
 `;
 
@@ -52,7 +53,7 @@ export class Moments {
   }
 
   public release(): void {
-    for (const name of ["hold-pack", "hold-send", "hold-unpack", "hold-switch", "held"])
+    for (const name of [...PHASES.map((phase) => `hold-${phase}`), "held"])
       rmSync(this.sandbox.path(name), { force: true });
   }
 }

@@ -18,6 +18,7 @@ const LAUNCHER = "opt/cdktf-mesos/launcher";
  */
 const SSH = `line=\${*: -1}
 [[ $line =~ volume-data[^a-z]+([a-z-]+) ]]; echo "\${BASH_REMATCH[1]:-other}" >>~/steps
+[[ ! -e ~/hold-call ]] || moment call
 for place in /etc /opt /var/lib; do line=\${line//$place\\/cdktf-mesos/$HOME$place/cdktf-mesos}; done
 exec perl -e '$| = 1; open REMOTE, "-|", @ARGV;
   while ($size = sysread REMOTE, $_, 1 << 16) {
@@ -42,7 +43,7 @@ export class Site extends Sandbox {
     stdio: "ignore",
   });
   private readonly digests = new Map<string, Content>();
-  private readonly variables = { RESTIC_PASSWORD: PASSWORD, RESTIC_CACHE_DIR: this.path("cache") };
+  protected readonly variables = { RESTIC_PASSWORD: PASSWORD, RESTIC_CACHE_DIR: this.path("cache") };
 
   constructor() {
     super();
@@ -98,16 +99,17 @@ export class Site extends Sandbox {
   }
 
   /** Gives the volume new data: many small files that end with zeros, as the pages of a database do, and a large one. */
-  public fill(name: Content): void {
-    this.lose();
+  public fill(name: Content, volume = "db"): void {
+    const data = `home/${volume}/data`;
+    this.lose(volume);
     for (let number = 0; number < 60; number++)
-      this.write(`home/db/data/${number % 4}/${number}`, `${name} ${number}`.padEnd(8704, "\0"));
-    this.write("home/db/data/rows", `${name}\n`.repeat(200_000));
-    this.digests.set(digestOf(join(this.folder, "data")), name);
+      this.write(`${data}/${number % 4}/${number}`, `${name} ${number}`.padEnd(8704, "\0"));
+    this.write(`${data}/rows`, `${name}\n`.repeat(200_000));
+    this.digests.set(digestOf(this.path(data)), name);
   }
 
-  public lose(): void {
-    fs.rmSync(join(this.folder, "data"), { recursive: true, force: true });
+  public lose(volume = "db"): void {
+    fs.rmSync(this.path("home", volume, "data"), { recursive: true, force: true });
   }
 
   /** @param folder relative to that of the volume */
