@@ -74,7 +74,7 @@ for (const seed of SEEDS)
 for (const seed of SEEDS)
   describeTerraform(`seed ${seed} of a team`, () => {
     it(
-      "breaks none of the five rules",
+      "breaks no rule",
       async () => {
         const folder = temporaryDirectory();
         const rehearsal = await Rehearsal.open(folder.directory, process.env.TESTED_COMMIT);

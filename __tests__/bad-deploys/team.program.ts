@@ -3,9 +3,9 @@ import { describeFindings } from "./team/search";
 import { simulate } from "./team/simulated/simulation";
 
 it("breaks no rule in 60 commands of two people", async () => {
-  const { findings, results } = await simulate(2, 60);
+  const { findings, results } = await simulate(21, 60);
 
-  expect(describeFindings(2, findings)).toBe("");
+  expect(describeFindings(21, findings)).toBe("");
   // A model that made every command fail would find nothing either.
   expect(results).toEqual(
     expect.arrayContaining([
@@ -16,6 +16,7 @@ it("breaks no rule in 60 commands of two people", async () => {
       "start 0",
       "backup 0",
       "restore 0",
+      "copy 0",
       "canary passed",
       "canary failed",
     ]),

@@ -10,8 +10,8 @@ const OLDEST_VERSIONS =
   "node=$(bash .ci/cached nodejs 26.0.0) && terraform=$(bash client/terraform/bin/private-terraform 1.10.5) && GUIDE_PROGRAMS=$terraform:$node";
 const DEBIAN_13 = `PATH=$(bash .ci/cached debian trixie):$PATH && haproxy -v | grep '^HAProxy version 3' && restic version &&`;
 
-/** Its fixed seeds cover each kind of operation, which a single new one would not. */
-const KILLS = "cli/commands/backups/kills.search.ts";
+/** Their fixed seeds cover each kind of operation, which a single new one would not. */
+const KILLS = ["cli/commands/backups/kills.search.ts", "cli/commands/backups/copy-kills.search.ts"];
 
 /** Tests without a cluster that take too long for the gate, or whose subject rarely changes. */
 const THOROUGH = [
@@ -35,6 +35,8 @@ const THOROUGH = [
   "terraform/other-zlib.program.ts",
   "client/cluster/state-copy/copies.program.ts",
   "cli/commands/backups/whole-backups.program.ts",
+  "cli/commands/backups/copies.program.ts",
+  "bad-deploys/copies.program.ts",
   "cli/commands/several-services.program.ts",
   "cli/deploy/edits/edits.program.ts",
   "cli/deploy/move-states.program.ts",
@@ -151,7 +153,7 @@ export const STAGES: readonly Stage[] = [
     name: "thorough",
     tier: "clusters",
     proves: "the tests of programs and rules that take too long for the gate",
-    steps: [{ name: "thorough", weight: 2, atOnce: 3, files: [...THOROUGH, KILLS] }],
+    steps: [{ name: "thorough", weight: 2, atOnce: 3, files: [...THOROUGH, ...KILLS] }],
   },
   {
     name: "kernel",
@@ -362,7 +364,7 @@ export const STAGES: readonly Stage[] = [
       {
         name: "random-values",
         weight: 1,
-        files: ["**/*.search.ts", `!${KILLS}`],
+        files: ["**/*.search.ts", ...KILLS.map((file) => `!${file}`)],
         prefix: `SEEDS=${randomInt(2 ** 30)} SEARCH_SECONDS=${budget(10)}`,
       },
       { name: "seeds", weight: 1, commands: [npm(`seeds -- --seconds ${budget(80)}`)] },

@@ -1,6 +1,7 @@
 /** Reads the output of a command as statements about the cluster, which can be true or false. */
+import { isStampOf } from "./copies";
 import type { Ground } from "./ground";
-import { isWhole, type Knowledge, outputOf, type Picture, type Run, serving } from "./history";
+import { isCopy, isWhole, type Knowledge, outputOf, type Picture, type Run, serving } from "./history";
 import { type Environment, ENVIRONMENTS, nameIn, type Service, SERVICES } from "./project";
 
 export interface Claim {
@@ -55,7 +56,7 @@ const isAll = <T>(items: readonly T[], test: (item: T) => boolean): boolean =>
   items.length > 0 && items.every(test);
 
 export function claimsOf(run: Run, facts: Facts): Claim[] {
-  if (run.code !== 0) return claimsOfFailure(run, facts);
+  if (run.code !== 0) return [...claimsOfFailure(run, facts), ...claimsOfCopy(run, facts)];
   const ofLines = run.lines.flatMap(({ at, text }) =>
     ENVIRONMENTS.flatMap((environment) =>
       SERVICES.flatMap((service) => {
@@ -69,7 +70,14 @@ export function claimsOf(run: Run, facts: Facts): Claim[] {
       }),
     ),
   );
-  return [...ofLines, ...claimsOfSuccess(run, facts)];
+  return [...ofLines, ...claimsOfSuccess(run, facts), ...claimsOfCopy(run, facts)];
+}
+
+function claimsOfCopy(run: Run, { ground }: Facts): Claim[] {
+  if (!isCopy(run) || !run.isAlone || (run.code !== 0 && !outputOf(run).includes(" has the data of ")))
+    return [];
+  const holds = () => ground.records(run.environment)?.some((one) => isStampOf(run, one)) ?? true;
+  return [{ text: "it has the copy", since: run.began, holds }];
 }
 
 /** The meaning of the exit code 0 itself. */

@@ -1,7 +1,7 @@
 /** All that the people have done and were told, and what has really run. The rules judge by this. */
 import type { Replica } from "./ground";
 import type { Edit, Move } from "./moves";
-import { type Environment, FIRST, type Service, type Sources } from "./project";
+import { ALL_BRANCHES, type Environment, FIRST, type Policy, type Service, type Sources } from "./project";
 
 /** A command that runs or has ended. */
 export interface Run extends Move {
@@ -12,6 +12,7 @@ export interface Run extends Move {
   readonly began: number;
   readonly lines: { readonly at: number; readonly text: string }[];
   code?: number;
+  ended?: number;
   /** Whether its mishap has struck. */
   hasSuffered?: boolean;
   /** Whether no other command has worked on its environment meanwhile. */
@@ -60,6 +61,8 @@ export class Knowledge {
   private lastGood = FIRST;
   private count = 1;
 
+  constructor(private readonly environment: Environment) {}
+
   public edit({
     edits = [],
     dice,
@@ -70,12 +73,13 @@ export class Knowledge {
   }
 
   /** Notes the start of a command. Whatever its result, it may have had its effect. */
-  public begin({ words, sources }: Run): void {
+  public begin(run: Run): void {
+    const { words, sources } = run;
     const [kind] = words;
     const named = (["web", "store"] as const).filter((one) => words.some((word) => word.endsWith(one)));
     this.isAtRest = false;
     // A canary needs an old version that serves, and `rollback` has none.
-    if (["stop", "destroy", "rollback"].includes(`${kind}`)) this.isGuarded = false;
+    if (["stop", "destroy", "rollback"].includes(`${kind}`) || isCopy(run)) this.isGuarded = false;
     if (kind === "stop") for (const service of named) this.mayBeStopped.add(service);
     if (["start", "restart", "deploy", "destroy", "scale"].includes(`${kind}`)) this.stopped.clear();
     if (kind === "deploy") this.programs.push(sources);
@@ -120,6 +124,8 @@ export class Knowledge {
         return { ...sources, hasCanary: sources.isFlaky || !sources.hasCanary };
       case "flaky":
         return { ...sources, release, hasCanary: true, isFlaky: true };
+      case "policy":
+        return { ...sources, policy: this.editedPolicy(dice?.policy, release) };
       case "correction":
         return isBad(sources)
           ? { ...sources, release, version: release, crash: undefined, isFlaky: undefined }
@@ -128,9 +134,19 @@ export class Knowledge {
         return isBad(sources) ? this.lastGood : sources;
     }
   }
+
+  private editedPolicy(edit: string | undefined, number: number): Policy {
+    const job = edit === "failing" ? edit : `${number}`;
+    if (edit !== "only staging") return { environments: ALL_BRANCHES, job };
+    return this.environment === "production"
+      ? { environments: ["staging"], job }
+      : { environments: ALL_BRANCHES };
+  }
 }
 
 const isBad = ({ crash, isFlaky }: Sources): boolean => crash !== undefined || isFlaky === true;
+
+export const isCopy = ({ words }: Move): boolean => words.includes("--data-from");
 
 /** Whether a deploy starts all services. */
 export const isWhole = ({ words }: Run): boolean =>

@@ -12,8 +12,13 @@ export type Edit =
   | "crash"
   | "canary"
   | "flaky"
+  | "policy"
   | "correction"
   | "revert";
+
+/** In a branch, each of them allows all, and only the job differs. */
+const POLICY_EDITS = ["job", "job", "job", "failing", "only staging"] as const;
+export type PolicyEdit = (typeof POLICY_EDITS)[number];
 
 /** So many seconds after a command has printed so many lines. */
 export interface Moment {
@@ -31,7 +36,11 @@ export interface Move {
   readonly variables: Readonly<Record<string, string>>;
   readonly edits?: readonly Edit[];
   /** The details of those edits. */
-  readonly dice?: { readonly password: (typeof PASSWORDS)[number] | undefined; readonly isInCode: boolean };
+  readonly dice?: {
+    readonly password: (typeof PASSWORDS)[number] | undefined;
+    readonly isInCode: boolean;
+    readonly policy: PolicyEdit;
+  };
   readonly hasDefaultTimeout?: boolean;
   readonly mishap?: Moment & { readonly kind: Mishap };
 }
@@ -49,6 +58,8 @@ export interface Mix {
   /** The weight of deploys. Those of all other commands add up to 80. */
   readonly deploys: number;
   readonly destroys: number;
+  /** That of `deploy --data-from production`, in the other environments. */
+  readonly copies: number;
   /** The chance that a deploy or a destroy is a job that gets cancelled, beyond its usual mishaps. */
   readonly cancels?: number;
   /** The chance that a deploy turns the canary on or off, and that it brings a version with errors. It needs steady visitors. */
@@ -77,7 +88,10 @@ const WEIGHTS = {
   releases: 9,
 };
 
-type Kind = keyof typeof WEIGHTS | "deploy" | "destroy";
+type Kind = keyof typeof WEIGHTS | "deploy" | "destroy" | "copy";
+
+/** About how many lines the longer commands print. */
+const LINES: Partial<Record<Kind, number>> = { deploy: 16, restore: 7, copy: 36 };
 
 export class Moves {
   /** The environments that the last of their deploys and destroys has meant to exist. */
@@ -98,7 +112,8 @@ export class Moves {
     const first = (this.last = this.move(one, environment, kind));
     const recovers = random.chance(0.7);
     if (!random.chance(0.4)) return { first, recovers };
-    const beside = random.chance(0.8) ? environment : random.pick(ENVIRONMENTS);
+    const near = kind === "copy" && random.chance(0.5) ? "production" : environment;
+    const beside = random.chance(0.8) ? near : random.pick(ENVIRONMENTS);
     const isSame = beside === environment && random.chance(0.25);
     const second = this.move(other, beside, isSame ? kind : this.kindIn(beside));
     return { first, second: { ...second, after: this.moment(kind) }, recovers };
@@ -106,9 +121,10 @@ export class Moves {
 
   private kindIn(environment: Environment): Kind {
     const { random, mix } = this;
-    if (!this.deployed.has(environment) && random.chance(0.85)) return "deploy";
+    if (!this.deployed.has(environment) && random.chance(0.85)) return random.chance(0.4) ? "copy" : "deploy";
+    const copy = environment === "production" ? 0 : mix.copies;
     const destroy = { production: 0, staging: mix.destroys / 2, "pr-5": 2 * mix.destroys }[environment];
-    const weights = Object.entries({ ...WEIGHTS, deploy: mix.deploys, destroy }) as [Kind, number][];
+    const weights = Object.entries({ ...WEIGHTS, deploy: mix.deploys, destroy, copy }) as [Kind, number][];
     let left = random.between(
       0,
       weights.reduce((sum, [, weight]) => sum + weight, 0),
@@ -119,7 +135,8 @@ export class Moves {
 
   private move(person: Person, environment: Environment, kind: Kind): Move {
     const { random } = this;
-    const isOfStack = kind === "deploy" || kind === "destroy";
+    const command = kind === "copy" ? "deploy" : kind;
+    const isOfStack = command === "deploy" || command === "destroy";
     const variables: Record<string, string> = {};
     const how = random.between(0, 1);
     // The person has forgotten the variable, and names the environment.
@@ -129,15 +146,17 @@ export class Moves {
     const isNamed = how < 0.08 || (how >= 0.25 && environment !== "production") || random.chance(0.2);
     const name = isNamed ? [...(isOfStack ? [] : ["--stack"]), environment] : [];
     if (kind === "backup") this.backedUp.add(environment);
-    if (kind === "deploy") this.deployed.add(environment);
+    if (command === "deploy") this.deployed.add(environment);
     if (kind === "destroy") this.deployed.delete(environment);
-    const words = [kind, ...name, ...this.argumentsOf(kind, environment, variables)];
+    const words = [command, ...name, ...this.argumentsOf(kind, environment, variables)];
     const kinds: Mishap[] = ["Ctrl-C", "kill -9", "a broken connection", "a broken connection"];
     if (isOfStack) kinds.push("a cancelled job");
-    let mishap = random.chance(0.22) ? { kind: random.pick(kinds), ...this.moment(kind) } : undefined;
+    let mishap = random.chance(kind === "copy" ? 0.45 : 0.22)
+      ? { kind: random.pick(kinds), ...this.moment(kind) }
+      : undefined;
     if (isOfStack && this.mix.cancels && random.chance(this.mix.cancels))
       mishap = { kind: "a cancelled job", ...this.moment(kind) };
-    return { person, environment, words, variables, mishap, ...(kind === "deploy" && this.edits()) };
+    return { person, environment, words, variables, mishap, ...(command === "deploy" && this.edits()) };
   }
 
   private argumentsOf(kind: Kind, environment: Environment, variables: Record<string, string>): string[] {
@@ -147,6 +166,12 @@ export class Moves {
       case "deploy":
       case "destroy":
         return ["--auto-approve"];
+      case "copy": {
+        const words = ["--data-from", "production", "--auto-approve"];
+        if (!random.chance(this.backedUp.has("production") ? 0.4 : 0.05)) return words;
+        variables.RESTIC_REPOSITORY = REPOSITORY;
+        return [...words, "--backup", "latest"];
+      }
       case "scale":
         return [`web=${random.pick([1, 1, 2, 3])}`];
       case "start":
@@ -171,7 +196,15 @@ export class Moves {
 
   private edits(): Pick<Move, "edits" | "dice" | "hasDefaultTimeout"> {
     const { random } = this;
-    const chances = { code: 0.5, setting: 0.2, port: 0.2, password: 0.4, networks: 0.3, crash: 0.3 };
+    const chances = {
+      code: 0.5,
+      setting: 0.2,
+      port: 0.2,
+      password: 0.4,
+      networks: 0.3,
+      crash: 0.3,
+      policy: 0.4,
+    };
     const edits = (Object.keys(chances) as (keyof typeof chances)[]).filter((one) =>
       random.chance(chances[one]),
     );
@@ -180,13 +213,17 @@ export class Moves {
     const ofCanaries = (["canary", "flaky"] as const).filter(() => canaries && random.chance(canaries));
     return {
       edits: [...mended, ...edits, ...ofCanaries],
-      dice: { password: random.pick([undefined, undefined, ...PASSWORDS]), isInCode: random.chance(0.6) },
+      dice: {
+        password: random.pick([undefined, undefined, ...PASSWORDS]),
+        isInCode: random.chance(0.6),
+        policy: random.pick(POLICY_EDITS),
+      },
       hasDefaultTimeout: random.chance(this.mix.defaultTimeoutChance),
     };
   }
 
   private moment(kind: Kind): Moment {
-    const lines = Math.floor(this.random.between(0, kind === "deploy" ? 16 : kind === "restore" ? 7 : 3));
+    const lines = Math.floor(this.random.between(0, LINES[kind] ?? 3));
     return { lines, seconds: this.random.period(0.02, this.mix.longestPauseSec) };
   }
 }

@@ -18,6 +18,15 @@ export type Password = (typeof PASSWORDS)[number];
 /** The only network that a private route admits. */
 export const OFFICE = "127.0.0.0/8";
 
+/** A `DataCopyPolicy`. Only production's counts. */
+export interface Policy {
+  readonly environments: readonly string[];
+  /** Its job appends the environment and this word to each record, and then fails if it is `failing`. Without one, there is no job. */
+  readonly job?: string;
+}
+
+export const ALL_BRANCHES = ["staging", "pr-*"];
+
 /** All that people edit in one environment. */
 export interface Sources {
   /** Differs whenever the task of web does, so that a replica shows which sources it is from. */
@@ -34,9 +43,16 @@ export interface Sources {
   readonly isFlaky?: boolean;
   /** Whether a version that crashes keeps the default of `startTimeoutSec`. */
   readonly hasDefaultTimeout?: boolean;
+  readonly policy: Policy;
 }
 
-export const FIRST: Sources = { release: 1, version: 1, port: 8080, password: "first" };
+export const FIRST: Sources = {
+  release: 1,
+  version: 1,
+  port: 8080,
+  password: "first",
+  policy: { environments: ALL_BRANCHES, job: "1" },
+};
 
 export const hostOf = (environment: Environment): string => `${environment}.example.com`;
 
@@ -59,7 +75,7 @@ export function shellOf(root: string, person: Person): Record<string, string> {
 /** A rehearsal runs a copy of the program, so all that changes is in a folder outside it. */
 export const PROGRAM = `import { readFileSync } from "node:fs";
 import { App, TerraformStack, TerraformVariable } from "cdktf";
-import { ComposeApplication, Environment, HostCluster, RouteCertificate } from "cdktf-mesos";
+import { ComposeApplication, DataCopyPolicy, Environment, HostCluster, RouteCertificate } from "cdktf-mesos";
 
 const app = new App();
 const production = new TerraformStack(app, "shop");
@@ -71,7 +87,7 @@ const machines = new HostCluster(production, "Mesos", {
 const environment = new Environment(production, "Environment", { names: ["staging", "pr-*"] });
 const { stack, name } = environment;
 const folder = process.env.SOURCES + "/" + name;
-const { route, password, startTimeoutSec, canary } = JSON.parse(readFileSync(folder + "/props.json", "utf8"));
+const { route, password, startTimeoutSec, canary, policy } = JSON.parse(readFileSync(folder + "/props.json", "utf8"));
 if (password) {
   const variable = new TerraformVariable(stack, password, { type: "string", sensitive: true });
   variable.addOverride("ephemeral", true);
@@ -79,10 +95,12 @@ if (password) {
 }
 const routes = [{ ...route, certificate: RouteCertificate.none() }];
 const small = { memoryMiB: 64, cpus: 0.1 };
+const cluster = environment.use(machines);
 new ComposeApplication(stack, "Shop", {
-  cluster: environment.use(machines), applicationName: "shop", files: [folder],
+  cluster, applicationName: "shop", files: [folder],
   services: { web: { ...small, routes, startTimeoutSec, canary }, store: small },
 });
+new DataCopyPolicy(stack, "Copies", { cluster, ...policy });
 app.synth();
 `;
 
@@ -127,10 +145,18 @@ export function writeSources(root: string, person: Person, environment: Environm
   };
   const route = { host: hostOf(environment), port, cidrs: isPrivate ? [OFFICE] : undefined };
   const startTimeoutSec = crash && !hasDefaultTimeout ? 10 : undefined;
+  const { environments, job } = sources.policy;
+  const jobs = job ? [{ taskName: "shop-store", command: ["/app/mask", `${environment}-${job}`] }] : [];
   write("compose.yaml", stringify({ services, volumes: { data: {} } }));
   write(
     "props.json",
-    JSON.stringify({ route, password, startTimeoutSec, canary: hasCanary ? {} : undefined }),
+    JSON.stringify({
+      route,
+      password,
+      startTimeoutSec,
+      canary: hasCanary ? {} : undefined,
+      policy: { environments, jobs },
+    }),
   );
   write("web/app/version", `${version} ${crash === "code"}\n`);
 }

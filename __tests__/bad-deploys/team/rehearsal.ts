@@ -29,6 +29,7 @@ import type { Pace } from "./search";
 export const PACE: Pace = {
   deploys: 12,
   destroys: 1,
+  copies: 12,
   // Only here do the masters keep a copy of the state that such a job loses.
   cancels: 0.15,
   defaultTimeoutChance: 0,

@@ -1,10 +1,11 @@
-/** Plays the rounds of a seed, and checks six rules after each command. */
+/** Plays the rounds of a seed, and checks the rules after each command. */
 import { join } from "node:path";
 import { Random } from "../../launcher/simulation/world/random";
 import { adviceOf, endOfWait, isAdvising } from "./advice";
 import { claimsOf } from "./claims";
+import { Copies } from "./copies";
 import type { Ground, Visitor } from "./ground";
-import { isWhole, Knowledge, outputOf, type Picture, type Run, serving } from "./history";
+import { isCopy, isWhole, Knowledge, outputOf, type Picture, type Run, serving } from "./history";
 import { type Mix, type Moment, type Move, Moves, REPOSITORY, type Round } from "./moves";
 import {
   type Environment,
@@ -21,6 +22,7 @@ export const RULES = {
   writes: "no acknowledged write is lost without consent",
   guards: "nothing is more open than in the program that serves",
   canary: "a canary lets a good version pass, and none with errors replace a good one",
+  copies: "an environment gets only whole copies, as production's policy says",
   others: "no other environment changes",
   advice: "the printed advice ends in a healthy cluster",
 };
@@ -69,10 +71,10 @@ export class Search {
   public readonly results: string[] = [];
   public commands = 0;
   private readonly moves: Moves;
-  private readonly known = Object.fromEntries(ENVIRONMENTS.map((name) => [name, new Knowledge()])) as Record<
-    Environment,
-    Knowledge
-  >;
+  private readonly known = Object.fromEntries(
+    ENVIRONMENTS.map((name) => [name, new Knowledge(name)]),
+  ) as Record<Environment, Knowledge>;
+  private readonly copies = new Copies(this.known, (text) => this.report("copies", text));
   private readonly pictures: Picture[] = [];
   /** The lines of each round. */
   private readonly transcript: string[][] = [];
@@ -97,15 +99,15 @@ export class Search {
     this.lastRound = [this.began, this.began];
   }
 
-  /** Deploys production, and then plays rounds for as long as a function says. */
-  public async play(goesOn: () => boolean): Promise<void> {
+  /** Deploys production, plays the given rounds, and then random ones for as long as a function says. */
+  public async play(goesOn: () => boolean, rounds: readonly Round[] = []): Promise<void> {
     const first: Move = {
       person: "ann",
       environment: "production",
       words: ["deploy", "--auto-approve"],
       variables: {},
     };
-    await this.playRound({ first, recovers: true });
+    for (const round of [{ first, recovers: true }, ...rounds]) await this.playRound(round);
     while (goesOn()) await this.playRound(this.moves.next());
   }
 
@@ -135,7 +137,8 @@ export class Search {
       own.ended,
       second && own.reach(second.after).then(() => this.start(second, isAlone, runs).ended),
     ]);
-    await this.visitDuring(all, environments, runs);
+    const source = [first, second ?? first].some(isCopy) ? (["production"] as const) : [];
+    await this.visitDuring(all, [...new Set([...environments, ...source])], runs);
 
     if (runs.some(({ hasSuffered }) => hasSuffered)) await this.wait(this.pace.settleSec, () => false);
     for (const run of runs) await this.requireTruth(run, before);
@@ -173,6 +176,7 @@ export class Search {
     };
     runs.push(run);
     known.begin(run);
+    this.copies.begin(run);
     const shell = Object.entries(move.variables).map(([name, value]) => `${name}=${value} `);
     const sources = words[0] === "deploy" ? `   # ${JSON.stringify(run.sources)}` : "";
     this.note(
@@ -196,8 +200,11 @@ export class Search {
       },
     );
     const ended = running.ended.then((code) => {
-      run.code = code;
-      this.results.push(`${words[0]} ${code}`);
+      [run.code, run.ended] = [code, ground.now()];
+      const name = isCopy(run) ? `copy${words.includes("--backup") ? " of a backup" : ""}` : words[0];
+      this.results.push(
+        `${name} ${outputOf(run).includes("no agent has capacity") ? "without an offer" : code}`,
+      );
       this.note(`${person}   (exit code ${code})`);
       this.look();
     });
@@ -242,6 +249,7 @@ export class Search {
     do {
       this.look();
       for (const environment of environments) {
+        this.copies.look(environment, this.ground.records(environment));
         await this.write(environment);
         await this.requireGuards(environment);
       }
@@ -250,6 +258,7 @@ export class Search {
 
   private async write(environment: Environment): Promise<void> {
     const record = `record-${++this.records}`;
+    if (environment === "production") this.copies.ofProduction.add(record);
     for (const password of PASSWORDS) {
       const { status, isStored } = await this.ground.visit(environment, { password }, record);
       if (isStored) this.known[environment].records.add(record);
@@ -333,7 +342,10 @@ export class Search {
 
   private requireRecords(environment: Environment): void {
     const known = this.known[environment];
-    const lost = known.records.difference(new Set(this.ground.records(environment) ?? known.records));
+    const records = this.ground.records(environment);
+    this.copies.look(environment, records);
+    this.copies.judge();
+    const lost = known.records.difference(new Set(records ?? known.records));
     if (lost.size === 0) return;
     known.records = known.records.difference(lost);
     this.report("writes", `${environment} has lost ${lost.size} records, such as ${[...lost][0]}`);

@@ -61,11 +61,15 @@ export class ModelPlan {
         (targets.length === 0 || this.planned.has(block)),
     );
     this.changes = [...kept, ...removed.map((before) => ({ before, actions: ["delete"] }))];
-    const outputs = Object.entries(destroys ? {} : (template.output ?? {}));
-    this.outputs =
-      targets.length > 0
-        ? state.outputs
-        : Object.fromEntries(outputs.map(([name, { value }]) => [name, evaluate(value, this.scopeOf())]));
+    // With targets, an output is written if it reads some, and nothing else.
+    const isWritten = (needs: string[]) => needs.length > 0 && needs.every((one) => this.planned.has(one));
+    const outputs = Object.entries(destroys ? {} : (template.output ?? {})).filter(
+      ([, output]) => targets.length === 0 || isWritten(this.needsOf(output)),
+    );
+    this.outputs = {
+      ...(targets.length > 0 && state.outputs),
+      ...Object.fromEntries(outputs.map(([name, { value }]) => [name, evaluate(value, this.scopeOf())])),
+    };
   }
 
   public get isEmpty(): boolean {
@@ -126,15 +130,18 @@ export class ModelPlan {
     };
   }
 
+  private needsOf(args: object): string[] {
+    const named = JSON.stringify(args).match(/\b(?:null_resource|terraform_data)\.[\w-]+/g);
+    return [...new Set(named)].filter((one) => this.blocks.has(one));
+  }
+
   private changesOf(block: string): Change[] {
     const known = this.planned.get(block);
     // The metadata names resources too.
     const args: Block = { ...this.blocks.get(block), "//": undefined };
     if (known !== undefined || !this.blocks.has(block)) return known ?? [];
     this.planned.set(block, []);
-    const needs = [
-      ...new Set(JSON.stringify(args).match(/\b(?:null_resource|terraform_data)\.[\w-]+/g)),
-    ].filter((one) => one !== block && this.blocks.has(one));
+    const needs = this.needsOf(args).filter((one) => one !== block);
     for (const one of needs) this.changesOf(one);
     const keys =
       args.for_each === undefined ? undefined : (evaluate(args.for_each, this.scopeOf()) as object);

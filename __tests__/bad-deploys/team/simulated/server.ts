@@ -159,8 +159,9 @@ export class Server implements Witness {
         child,
         script.split(" ").map((word) => word.replaceAll("'", "")),
       );
-    const [, framework] = /--held (\S+)$/.exec(command) ?? [];
+    const [, framework] = /--held (\S+)(?: 2>&1)?$/.exec(command) ?? [];
     if (framework !== undefined) return this.enter(child, framework);
+    if (command.includes("unshare --net")) return (child.print("1\n"), child.input.then(() => 1));
     // The question whether a backup lacks a folder.
     if (command.includes("/incoming/")) return 1;
     if (command.includes("CLUSTER_NAME")) child.print('launcher\nCLUSTER_NAME="shop"\n');
@@ -168,11 +169,19 @@ export class Server implements Witness {
     return 0;
   }
 
-  /** Runs the `sleep` of a one-off container. */
+  /** Runs the `sleep` of a one-off container, or the job of a copy. */
   private async enter(child: Child, framework: string): Promise<number> {
     const executor = this.agent.executors.get(framework);
-    const seconds = Number(/sleep\W+(\d+)/.exec(JSON.stringify(executor?.task.info))?.[1]);
+    const definition = JSON.stringify(executor?.task.info);
+    const seconds = Number(/sleep\W+(\d+)/.exec(definition)?.[1]);
+    const [, mark] = /"\/app\/mask","([\w-]+)"/.exec(definition) ?? [];
     executor?.hang();
+    if (executor && mark !== undefined) {
+      const [, volume = "", part = ""] = /-volumes\/shop\/([\w-]+)\/(\w+)/.exec(definition) ?? [];
+      const code = await this.volumes.mask(volume, part, mark, () => executor.task.hasProcesses);
+      if (code !== 137) executor.finish();
+      return code;
+    }
     for (
       const end = this.world.time + seconds;
       this.world.time < end && !child.hasEnded;

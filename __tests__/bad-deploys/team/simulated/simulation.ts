@@ -11,6 +11,7 @@ import type { Machine as SshMachine } from "../../../../client/cluster/ssh/machi
 import { Machine } from "../../../launcher/simulation/world/machine";
 import { EPOCH, World } from "../../../launcher/simulation/world/world";
 import type { Ground, Running } from "../ground";
+import type { Round } from "../moves";
 import { createSources, Images, nameIn, PEOPLE, type Person, PROGRAM } from "../project";
 import { type Pace, Search } from "../search";
 import type { Child } from "./child";
@@ -22,6 +23,7 @@ import { type Provision, Terraform } from "./terraform";
 const PACE: Pace = {
   deploys: 30,
   destroys: 3,
+  copies: 20,
   canaries: 0.25,
   defaultTimeoutChance: 0.5,
   longestRunSec: 1500,
@@ -224,11 +226,11 @@ class Simulation implements Ground, Outside {
 }
 
 /**
- * Plays a seed until it has run so many commands.
+ * Plays some rounds, and then those of a seed until it has run so many commands.
  *
  * @throws Error if the launcher or a model crashes
  */
-export async function simulate(seed: number, commands: number): Promise<Search> {
+export async function simulate(seed: number, commands: number, rounds?: readonly Round[]): Promise<Search> {
   const world = new World(seed);
   const root = fs.mkdtempSync(join(tmpdir(), "team-"));
   const onLine = (line: string) => void process.stderr.write(`${line}\n`);
@@ -238,7 +240,7 @@ export async function simulate(seed: number, commands: number): Promise<Search> 
     PACE,
     process.env.VERBOSE ? onLine : undefined,
   );
-  await world.run(world.sleep(20).then(() => search.play(() => search.commands < commands)));
+  await world.run(world.sleep(20).then(() => search.play(() => search.commands < commands, rounds)));
   fs.rmSync(root, { recursive: true });
   if (process.env.VERBOSE === "2") world.trace.forEach(onLine);
   if (world.violation !== undefined)

@@ -16,10 +16,15 @@ interface Folder {
   /** The operation that has the lock, and the one whose steps are accepted. */
   holder?: string;
   turn?: string;
+  /** Settles when the action has ended that keeps the folder locked. */
+  unlocked?: Promise<unknown>;
 }
 
 /** The size of a record of tar. */
 const RECORD = 10_240;
+
+/** The name of a volume, from its folder or its resource. */
+const nameOf = (path: string): string => path.replace(/^volume-|@.*|.*\//g, "");
 
 export class Volumes {
   private readonly folders = new Map<string, Folder>();
@@ -45,19 +50,38 @@ export class Volumes {
     this.folders.delete(name);
   }
 
+  /** The program `store/app/mask`, on the part of a volume that its container has mounted. Returns its exit code. */
+  public async mask(name: string, part: string, mark: string, isAlive: () => boolean): Promise<number> {
+    const { world } = this;
+    const records = this.folderOf(name).parts.get(part)?.records ?? new Set();
+    records.add(`${mark}.at-${Math.floor(EPOCH + world.time)}`);
+    const [own, seconds] = [
+      [...records].filter((one) => one.startsWith("record-")),
+      world.random.period(0.1, 20),
+    ];
+    for (const some of [own.slice(0, own.length / 2), own.slice(own.length / 2)]) {
+      await world.sleep(seconds);
+      if (!isAlive()) return 137;
+      for (const record of some) records.add(`${record}.${mark}`).delete(record);
+    }
+    return mark.endsWith("failing") ? 1 : 0;
+  }
+
   public async script(
     child: Child,
     [verb, path = "", operation = "", ...args]: readonly string[],
   ): Promise<number> {
     const { world } = this;
-    const name = path.replace(/^volume-|@.*|.*\//g, "");
+    const name = nameOf(path);
     const folder = this.folderOf(name);
     const { parts, marks } = folder;
     const die = (message: string) => (child.complain(`${message}\n`), 1);
     if (verb === "lock-session") return this.keepTurn(child, folder, operation);
     const input = verb === "unpack" ? await child.input : "";
     await world.sleep(world.random.period(0.05, 5));
-    if (["unpack", "label", "switch", "finish"].includes(`${verb}`) && folder.turn !== operation)
+    const pulled = verb === "pull" ? new Set(this.recordsOf(nameOf(`${args[1]}`))) : undefined;
+    if (pulled) await world.sleep(world.random.between(30, 120));
+    if (/^(?:unpack|pull|leave-out|label|switch|finish)/.test(`${verb}`) && folder.turn !== operation)
       return die(`this command has lost its lock on the volume ${name}; run it again`);
     const data = parts.get("data") as Data;
     switch (verb) {
@@ -83,17 +107,32 @@ export class Volumes {
           identity: "",
         });
         break;
+      case "pull":
+        parts.set("incoming", { records: pulled as Set<string>, identity: this.newIdentity() });
+        break;
+      case "leave-out":
+        break;
+      case "measure": {
+        const disk = { id: 1, freeBytes: 2 ** 34 };
+        child.print(`${JSON.stringify({ bytes: 4096 * data.records.size, disk, agentDisk: disk })}\n`);
+        break;
+      }
       case "label":
         Object.assign(parts.get("incoming") ?? {}, { identity: args.join(" ") });
         break;
-      case "switch": {
+      case "switch":
+      case "switch-all": {
         const [source = "", old = "", mark] = args;
         const next = parts.get(source);
         if (next === undefined) return die(`nothing was unpacked in ${path}`);
         if (this.isUsed(name)) return die(`a task has started on ${name} meanwhile; run this command again`);
+        child.print(`${path}/${old}\n`);
+        if (verb === "switch-all" && (await (folder.unlocked = child.input)) === "")
+          return die("the command has ended or does not answer, so the data is unchanged");
         if (mark) marks.add(mark);
         parts.set(old, data).set("data", next).delete(source);
-        child.print(`${path}/${old}\n`);
+        // Its report comes later, and may get lost.
+        if (verb === "switch-all") await world.sleep(world.random.period(0.05, 5));
         break;
       }
       case "finish":
@@ -147,17 +186,19 @@ export class Volumes {
     folder.holder = folder.turn = operation;
     child.print('{"isHeld":true}\n');
     await child.input;
+    await folder.unlocked;
     folder.holder = folder.turn = undefined;
     folder.parts.delete("incoming");
     return 0;
   }
 
+  private newIdentity(): string {
+    return `${sha256(`${++this.count}`).slice(0, 16)} empty`;
+  }
+
   private folderOf(name: string): Folder {
     return this.folders.getOrInsertComputed(name, () => {
-      const data = {
-        records: new Set<string>(),
-        identity: `${sha256(`${++this.count}`).slice(0, 16)} empty`,
-      };
+      const data = { records: new Set<string>(), identity: this.newIdentity() };
       return { parts: new Map([["data", data]]), marks: new Set() };
     });
   }
