@@ -201,6 +201,14 @@ it("restic stores nothing of an archive that breaks off", () => {
   expect(evaluate(code)).toMatch(/^restic needs the password/);
 });
 
+it("an interrupted archive has the exit code of the signal", () => {
+  const code = `const { outputOf, streamOf } = require("./ssh/stream");
+    const ssh = streamOf("ssh", require("child_process").spawn("sh", ["-c", "echo part; exec sleep 60"]));
+    try { for await (const _ of outputOf(ssh)) process.kill(process.pid, "SIGTERM"); } catch (error) { return error.exitCode; }`;
+
+  expect(evaluate(code)).toBe("143\n");
+});
+
 describe("the script volume-data", () => {
   const id = `db-1-${process.pid}`;
   const executor = { id, tasks: [{ resources: { "volume-a": 1 } }] };

@@ -1,4 +1,4 @@
-import { readJob } from "../../../machines/launcher/jobs/job-files";
+import { jobFile, readJob } from "../../../machines/launcher/jobs/job-files";
 import { generationAt } from "../../../machines/protocol/generation";
 import type { Command } from "../../../machines/launcher/commands/command";
 import { COMMANDS } from "../../../machines/launcher/commands";
@@ -97,6 +97,15 @@ describe("install-job", () => {
     expect(labelOf(JSON.parse(host.files.read(file("json")) ?? "") as TaskInfo, "definition")).toBe(hash);
     expect([host.files.modes.get(file("json")), host.reloaded]).toEqual([0o600, ["job"]]);
     expect(host.files.list(`${host.paths.run}/jobs/job`)).toEqual([]);
+  });
+
+  it("announces no run of a schedule that stays stopped", async () => {
+    host.files.put("/upload/job.json", uploadOf("2 100 60 UTC hourly"));
+
+    const { code, stderr } = await run("install-job", "job", "/upload/job.json", GENERATION, "--no-start");
+
+    expect([code, host.files.exists(jobFile(host, "job", "stopped"))]).toEqual([0, true]);
+    expect(stderr).not.toContain("is due");
   });
 
   describe("lets a schedule count from the deploy by its own clock", () => {

@@ -7,6 +7,7 @@ import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
 import { queryJobs } from "../../../client/cluster/jobs";
 import { mastersOf } from "../../../client/cluster/launcher";
 import { declaredReplicas, hasCompleted, replicaName } from "../../../client/cluster/replicas";
+import { Interrupted } from "../../../client/cluster/ssh/stream";
 import { Locked } from "../../../client/cluster/state-copy/master";
 import { volumeNamed } from "../../../client/cluster/volumes/deployed-volumes";
 import { repeatUploads } from "../../../client/cluster/volumes/uploads";
@@ -108,6 +109,9 @@ class DataDeploy {
     const operation = { kind: "restore", names: this.target.tasks.map(({ name }) => name) } as const;
     try {
       await withVolumeLocks(cluster, volumes, operation, (locked) => this.fill(approved, cluster, locked));
+    } catch (error) {
+      if (!(error instanceof Interrupted)) throw error;
+      process.exitCode = error.exitCode;
     } finally {
       if (this.phase !== "approved" && this.phase !== "switched") progress(this.outcome());
     }
@@ -186,8 +190,10 @@ class DataDeploy {
       const seconds = (Date.now() - began) / 1000;
       for (const { job, last, failed, schedule } of (await queryJobs(cluster)).jobs)
         if (last && !schedule && !before.some((one) => one.last?.task === last.task))
-          this.timings.add("migration", job, last.seconds, failed);
-      if (this.options.start !== false) this.timings.add("deploy", "with its migrations", seconds, hasFailed);
+          this.timings.add("migration", job, last.seconds, failed ? "failed" : undefined);
+      const end = session.stop.signal.aborted ? "interrupted" : "failed";
+      if (this.options.start !== false)
+        this.timings.add("deploy", "with its migrations", seconds, hasFailed ? end : undefined);
       [
         "",
         `${this.target.environment} has the data of ${approved.source.name}:`,

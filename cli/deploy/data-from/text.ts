@@ -89,8 +89,8 @@ export class Timings {
     this.add(phase, subject, seconds());
   }
 
-  public add(phase: string, subject: string, seconds: number, hasFailed = false): void {
-    this.rows.push([phase, subject, `${seconds.toFixed(0)} s${hasFailed ? ", failed" : ""}`]);
+  public add(phase: string, subject: string, seconds: number, end?: "failed" | "interrupted"): void {
+    this.rows.push([phase, subject, `${seconds.toFixed(0)} s${end ? `, ${end}` : ""}`]);
   }
 
   public get lines(): string[] {

@@ -90,14 +90,17 @@ export function scriptLine(file: string, args: readonly string[]): string {
 }
 
 /** The user has pressed Ctrl-C, or this process was told to end. */
-export class Interrupted extends Error {}
+export class Interrupted extends Error {
+  /** The exit code that a shell would report for the signal. */
+  public exitCode = 130;
+}
 
 /** The output of a program. Its end is only reached if the program has succeeded. */
 export async function* outputOf(stream: Stream): AsyncGenerator<Buffer> {
   let interrupt: Interrupted | undefined;
   // If this process ended instead, the program that gets the output would take a part for the whole.
-  const stopListening = onEndSignals(() => {
-    interrupt = new Interrupted("interrupted");
+  const stopListening = onEndSignals((exitCode) => {
+    interrupt = Object.assign(new Interrupted("interrupted"), { exitCode });
     stream.kill();
   });
   try {

@@ -64,7 +64,7 @@ async function install(
   const { spec } = upload;
   if (spec?.name !== job || spec.job === undefined)
     throw new Failure(`${job}: the upload is not the spec of this job; deploy again`);
-  await checkScheduleOf(context, job, spec.job);
+  await checkScheduleOf(context, job, spec.job, options);
   // The generation keeps a job that was removed and declared again from adopting the runs of the old one.
   const hash = sha256(`${generation} ${hashOf(spec)}\n`);
   const declared = withSecrets(derive(spec, job, hash), upload);
@@ -148,6 +148,7 @@ async function checkScheduleOf(
   host: Host,
   job: string,
   { schedule, timeZone: zone }: JobSettings,
+  { staysStopped }: JobOptions,
 ): Promise<void> {
   if (schedule === undefined) return;
   const { processes, files, clock } = host;
@@ -168,5 +169,5 @@ async function checkScheduleOf(
   }
   const next = await nextTime(processes, schedule, zone, Math.floor(clock.now()));
   if (next === undefined) host.log(`warning: ${job} will never be due by its schedule "${schedule}"`);
-  else host.log(`${job} is due next at ${await localText(processes, zone, next)}`);
+  else if (!staysStopped) host.log(`${job} is due next at ${await localText(processes, zone, next)}`);
 }
