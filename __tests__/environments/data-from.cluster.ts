@@ -96,7 +96,9 @@ describeTerraform("a shop whose previews get production's data", () => {
   it("fails in the preview with migrations that fail only on real rows, while production serves", async () => {
     writeProgram(".", POLICY);
     writeProgram(".runner", "");
-    expect(await type("laptop", DEPLOY)).toMatch(/copies of the data +may go to staging, pr-\*, edge/);
+    expect(await type("laptop", DEPLOY)).toMatch(
+      /copies of this stack's data +may go to staging, pr-\*, edge/,
+    );
     fs.appendFileSync(join(directory, "runner/users.sql"), "ALTER TABLE users ADD UNIQUE (name);\n");
     fs.appendFileSync(join(directory, "runner/orders.sql"), "ALTER TABLE orders ADD UNIQUE (item);\n");
     await type("runner", `${DEPLOY} pr-1`);

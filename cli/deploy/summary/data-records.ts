@@ -68,7 +68,7 @@ export function policyItems(changes: readonly Change[]): Summary["access"] {
     if (!after || isSame(old, now)) return [];
     const jobs = isSame(old?.jobs ?? [], now?.jobs ?? []) ? "" : `; their jobs change, to ${jobsText(now)}`;
     const detail = `may go to ${receiversText(now)}${jobs}`;
-    return { name: "copies of the data", cluster, action: "change", detail, addresses: [] } as const;
+    return { name: "copies of this stack's data", cluster, action: "change", detail, addresses: [] } as const;
   });
 }
 

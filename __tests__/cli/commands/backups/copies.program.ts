@@ -157,3 +157,25 @@ it("leaves files out of a copy, but follows no link out of it, and needs the loc
   expect(site.shell("cd home/staging-db/incoming; find * | xargs")).toBe("conf file folder other\n");
   expect([site.content(), site.staging()]).toEqual(["db", ["old", "old"]]);
 });
+
+it("also leaves out each uploaded file like .env, and lets the target upload its own", async () => {
+  const folder = site.path("home/staging-db");
+  const uploaded = ["my app/.env.local", "my app/.envrc", "my app/keys", "my app/a.env", "my app/.env.d/a"];
+  const entries = uploaded.map((path) => ({ path, content: "file:1:a" }));
+  for (const path of [...uploaded, "my app/.env.of-a-task"])
+    site.write(`home/staging-db/incoming/${path}`, "a");
+  site.write("home/staging-db/incoming/.cdktf-mesos-uploads", JSON.stringify({ entries, versions: [] }));
+  site.write(`run/cdktf-mesos-volumes/${folder.replaceAll("/", "-")}`, "mine");
+
+  expect(await script("leave-out", folder, "mine", "my app/keys")).toEqual({
+    code: 0,
+    stdout: "",
+    stderr: "",
+  });
+
+  const inCopy = (command: string) => site.shell(`cd home/staging-db/incoming; ${command}`);
+  expect(inCopy("cd 'my app'; find . -type f | LC_ALL=C sort | xargs")).toBe(
+    "./.env.d/a ./.env.of-a-task ./a.env\n",
+  );
+  expect(JSON.parse(inCopy("cat .cdktf-mesos-uploads"))).toEqual({ entries: entries.slice(3), versions: [] });
+});

@@ -122,7 +122,7 @@ export class SingleRun {
       if (this.seconds >= MASTER_SEC) throw new Failure(`${NO_LEADER}; see: npx cdktf-mesos status`);
     } else if (this.seconds - this.subscribedAt >= OFFER_SEC) {
       throw new Failure(
-        `no agent has capacity for ${needsText(this.definition.resources)}; ask for less with --cpus and --memory`,
+        `no agent has capacity for ${needsText(this.definition.resources)}; try again, or with run, ask for less with --cpus and --memory`,
       );
     }
   }
