@@ -77,8 +77,8 @@ it("shows in a plan when it comes or goes, and only then", () => {
   const details = (...sides: [unknown, unknown]) =>
     policyItems([change(...sides)]).map(({ detail }) => detail);
 
-  expect(details(none, some)).toEqual(["may go to staging, pr-7; their jobs change, to SQL in db"]);
-  expect(details(some, none)).toEqual(["may go to nobody; their jobs change, to none"]);
+  expect(details(none, some)).toEqual(["may go to staging, pr-7; jobs from now on: SQL in db"]);
+  expect(details(some, none)).toEqual(["may go to nobody; jobs from now on: none"]);
   expect([details(some, some), details(none, none)]).toEqual([[], []]);
 });
 

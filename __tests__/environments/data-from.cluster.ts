@@ -2,6 +2,8 @@
 import { once } from "node:events";
 import * as fs from "node:fs";
 import { join } from "node:path";
+import { createInterface } from "node:readline";
+import type { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ReplicaStatus } from "../../client/cluster/replicas";
 import type { KeptProject } from "../simulation/kept-project";
@@ -88,9 +90,7 @@ describeTerraform("a shop whose previews get production's data", () => {
   it("refuses a branch that allows itself the data", async () => {
     writeProgram(".runner", POLICY.replace("if (environment.isProduction)", ""));
 
-    expect(await type("runner", COPY, 1)).toMatch(
-      /pr-1 may not get the data of production.* may go to nobody/,
-    );
+    expect(await type("runner", COPY, 1)).toMatch(/pr-1 may not get the data of production.* allows nobody/);
   });
 
   it("fails in the preview with migrations that fail only on real rows, while production serves", async () => {
@@ -144,11 +144,13 @@ describeTerraform("a shop whose previews get production's data", () => {
 
     const killed = kept.startShell(line("runner", COPY), true);
     killed.stdout?.resume();
-    killed.stderr?.on(
-      "data",
-      (text) => String(text).includes("job 2:") && process.kill(-(killed.pid as number), "SIGKILL"),
-    );
-    expect(await once(killed, "exit")).toEqual([null, "SIGKILL"]);
+    const ended = once(killed, "exit");
+    for await (const text of createInterface({ input: killed.stderr as Readable }))
+      if (text.startsWith("job 2:")) break;
+    process.kill(-(killed.pid as number), "SIGSTOP");
+    // However long a job takes, production can deploy.
+    await type("laptop", DEPLOY).finally(() => process.kill(-(killed.pid as number), "SIGKILL"));
+    expect(await ended).toEqual([null, "SIGKILL"]);
     await type("runner", `${DEPLOY} pr-1`);
 
     expect(await dataOf("pr-1")).toEqual([CHANGED[0], CHANGED[1], "own"]);

@@ -27,7 +27,7 @@ export function otherEnvironment(
   const name = typed === record.production ? PRODUCTION : typed;
   if (name !== chosen && (name === PRODUCTION || isEnvironment(names, name))) return { name, names };
   throw new Error(
-    `${flag} must be another environment than ${chosen}, got ${JSON.stringify(typed)}; the program has ${[PRODUCTION, ...names].join(", ")}`,
+    `${flag} must be one of the environments ${[PRODUCTION, ...names].join(", ")}, and not ${chosen} itself, got ${JSON.stringify(typed)}`,
   );
 }
 

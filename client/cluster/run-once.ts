@@ -23,6 +23,13 @@ export async function launchingMaster(cluster: DeployedCluster): Promise<string>
   throw new Error(`no master can start it: ${reasons.join("; ")}`);
 }
 
+interface RunListeners {
+  readonly onEvent: (event: RunEvent) => void;
+  readonly signal: AbortSignal;
+  /** @default prints the launcher's lines as warnings */
+  readonly onLog?: (line: string) => void;
+}
+
 /**
  * Runs a task on the cluster until it ends.
  *
@@ -33,7 +40,7 @@ export function runOnce(
   cluster: DeployedCluster,
   master: string,
   task: RunOnce,
-  { onEvent, signal }: { readonly onEvent: (event: RunEvent) => void; readonly signal: AbortSignal },
+  { onEvent, signal, onLog = (line) => warn(withMachineNames(cluster, line)) }: RunListeners,
 ): Promise<RunEnding> {
   // Ctrl-C must not reach this ssh before the master has ended the task.
   const session = new Session(master, overSsh(cluster, { isDetached: true }));
@@ -41,7 +48,7 @@ export function runOnce(
   return session
     .request("run-once", task, {
       onEvent,
-      onLog: (line) => warn(withMachineNames(cluster, line)),
+      onLog,
       signal,
       silenceSec,
     })

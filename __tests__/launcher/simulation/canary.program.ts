@@ -4,6 +4,7 @@ import type { TaskSpec } from "../../../lib/contracts/task-spec";
 import { endUpdate, installService } from "../../../client/cluster/provisioners/deploy/tasks";
 import { canaryPolicyOf } from "../../../lib/task/properties/task-canary";
 import { parseRouting } from "../../../machines/launcher/routes/service-routes";
+import type { ClusterEvent } from "../../../machines/protocol/requests/logs";
 import { leadAfterMissing } from "./faults";
 import { PATHS } from "./host-process";
 import { Router } from "./router";
@@ -221,6 +222,12 @@ it("with too few requests, the health check decides at the time limit", () =>
 
     expect(text).toMatch(/fewer than 100 requests after 30\d s, so the health check decides/);
     expect(hasSucceeded).toBe(true);
+    const { master } = site.story;
+    const events: ClusterEvent[] = [];
+    await master.on(master.machine.address, "events", {}, { onEvent: (some) => events.push(...some) });
+    expect(events.filter(({ kind }) => kind === "canary")).toMatchObject([
+      { service: "web", reason: expect.stringContaining("the health check decides") },
+    ]);
   }));
 
 it("a failure that hits both versions is not the new one's", () =>

@@ -36,6 +36,7 @@ export function eventLine(event: ClusterEvent, cluster: ClusterMachines): string
   if (kind === "refused") return `${localTime(time)} ${reason}`;
   if (event.release !== undefined) return releaseLine(event);
   if (kind === "scaled") return `${localTime(time)} ${task} was scaled ${reason}`;
+  if (kind === "canary") return `${localTime(time)} ${task}: ${reason}`;
   const subject = task?.replace(/-\d{14}$/, "") ?? machine;
   const place = task !== undefined && machine !== undefined && kind !== "moving" ? ` on ${machine}` : "";
   const why = reason ?? (kind === "failed" ? state : undefined);

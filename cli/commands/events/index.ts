@@ -39,9 +39,10 @@ asked. With a service or job, events of masters and agents are left out.
   time             in seconds since 1970
   kind             started, healthy, unhealthy, moving, ended, failed, waiting,
                    scaled, unmeasured (the load of a service that scales by it),
-                   refused (a connection), damaged (a file of a master), leader,
-                   agent-lost, agent-back, agent-behind, deployed, rolled-back,
-                   removed or changed (by a command, which reason names)
+                   canary (its outcome), refused (a connection), damaged (a
+                   file of a master), leader, agent-lost, agent-back,
+                   agent-behind, deployed, rolled-back, removed or changed (by a
+                   command, which reason names)
   service, task    the name of the service or job, and the id of the task
   framework        differs for each start of a task
   machine          address of the agent, or of the leading master

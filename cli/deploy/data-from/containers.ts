@@ -22,6 +22,8 @@ export interface Command extends Omit<CopyRequest, "volumes" | "localNames"> {
   /** The subject of the error if it fails, like `the job in blog-db`. */
   readonly title: string;
   readonly variables?: Readonly<Record<string, string>>;
+  /** Finds the lines that name the cause of a failure. @default the last lines */
+  readonly causes?: RegExp;
 }
 
 /** A container that waits for its command. */
@@ -112,7 +114,7 @@ export class Containers implements AsyncDisposable {
     const [master] = await this.place;
     const held = Promise.withResolvers<string>();
     const onEvent = (event: RunEvent): void => void (event.kind === "held" && held.resolve(event.framework));
-    const run = runOnce(cluster, master, { onCopy }, { onEvent, signal }).then(
+    const run = runOnce(cluster, master, { onCopy }, { onEvent, signal, onLog: () => undefined }).then(
       (ending) => (ending.kind === "ended" ? statusText(ending) : "it was stopped"),
       ({ message }: Error) => message,
     );
@@ -120,7 +122,7 @@ export class Containers implements AsyncDisposable {
     return held.promise;
   }
 
-  private async outputOf({ title }: Command, stream: Stream): Promise<string> {
+  private async outputOf({ title, causes }: Command, stream: Stream): Promise<string> {
     let end = Buffer.alloc(0);
     try {
       for await (const chunk of new StartLines().filter(stream.output))
@@ -133,7 +135,9 @@ export class Containers implements AsyncDisposable {
         (rest, one) => rest.replaceAll(one, "[secret]"),
         end.toString().replace(ROW_VALUE, "'…'"),
       );
-      const lines = (text.trim() || message).split("\n").slice(-SHOWN_LINES).map(printable);
+      const all = (text.trim() || message).split("\n");
+      const named = all.filter((line) => causes?.test(line));
+      const lines = (named.length > 0 ? named : all).slice(-SHOWN_LINES).map(printable);
       const heading = `${title} has failed${exitCode ? ` with exit code ${exitCode}` : ""}:`;
       throw new Error([heading, ...lines].join("\n  "), { cause });
     }

@@ -24,7 +24,7 @@ export interface Engine {
 /** A text in a statement, without any character that needs an escape. */
 export const hex = (text: string): string => Buffer.from(text).toString("hex");
 
-const MISSING = "the copy lacks it, so give this variable the value that it has in the source";
+const MISSING = "the copy lacks it; set this variable to the value that it has in the source";
 
 function postgresLogin({ POSTGRES_USER, POSTGRES_DB, POSTGRES_PASSWORD = "" }: Variables) {
   const user = POSTGRES_USER || "postgres";

@@ -17,6 +17,7 @@ import { stopForOperation } from "../../../client/cluster/volumes/volume-users";
 import { readManifest } from "../../../client/stacks/manifest";
 import { projectEnvironments } from "../../../client/stacks/stack-files";
 import { print, progress } from "../../../client/terminal/print";
+import { SafeStop } from "../../../client/terraform/safe-stop";
 import type { PlannedStack, StackRunner } from "../../../client/terraform/stack-runner";
 import { PRODUCTION } from "../../../lib/contracts/environment-format";
 import { asWord } from "../../../lib/contracts/manifest-format";
@@ -29,6 +30,7 @@ import { type DeployOptions, deployStacks } from "../deploy";
 import { commandLine } from "../failure";
 import { otherEnvironment } from "../other-environment";
 import { inSession, type Session } from "../session";
+import type { Declaration } from "../summary/declarations";
 import { declarationsOn } from "../summary/masters";
 import { approveCopy, type Approved, type DataOptions, exceeds } from "./approval";
 import { Preparation } from "./prepare";
@@ -38,7 +40,7 @@ import { deployedTarget, readTarget, type Target } from "./target";
 import { Timings } from "./text";
 import { unpackCopy } from "./transfer";
 
-/** How long a finished copy waits for a colleague's deploy to release the cluster's lock, and how often it asks, in seconds. */
+/** How long a copy waits for a colleague's deploy to release the cluster's lock, and how often it asks, in seconds. */
 const [LOCK_WAIT_SEC, LOCK_POLL_SEC] = [600, 5];
 
 /** @throws Error with the fix, if the copy is refused, or a phase fails */
@@ -83,7 +85,7 @@ async function requireSamePolicy({ source, target, plan }: Approved): Promise<vo
     );
 }
 
-/** The cluster's lock is free while the data travels, so that a long copy does not keep production from deploying. */
+/** It has the cluster's lock only while it deploys, so that a long copy or job does not keep production from deploying. */
 class DataDeploy {
   private readonly timings = new Timings();
   private phase: "approved" | "untouched" | "stopped" | "installed" | "switching" | "switched" = "approved";
@@ -112,9 +114,14 @@ class DataDeploy {
     } catch (error) {
       if (!(error instanceof Interrupted)) throw error;
       process.exitCode = error.exitCode;
+      if (this.phase === "switched") return progress(this.afterStop());
     } finally {
       if (this.phase !== "approved" && this.phase !== "switched") progress(this.outcome());
     }
+    if (this.phase !== "switched") return;
+    await (this.options.start === false
+      ? this.leaveStopped(approved, cluster)
+      : this.start(approved, cluster));
   }
 
   private async approve(origin: Source | string): Promise<Approved | undefined> {
@@ -141,28 +148,17 @@ class DataDeploy {
       if (this.target.environment !== PRODUCTION)
         await runLockedAction(cluster, volume, "leave-out", ...transfer.secretFiles);
     }
-    await this.inFreeSession(async (session) => {
-      await requireSamePolicy(approved);
-      await this.install(session, approved, cluster);
-      const declarations = await this.declarations(cluster);
-      await new Preparation({ cluster, declarations, volumes }, this.timings, session.stop.signal).run(
-        approved.plan,
-      );
-      await switchAll(cluster, volumes, () => {
-        session.stop.signal.throwIfAborted();
-        this.phase = "switching";
-      });
-      this.phase = "switched";
-      for (const volume of volumes) await repeatUploads(cluster, volume);
-      await this.start(session, approved, cluster);
-    });
+    await requireSamePolicy(approved);
+    const own = await this.ownTasks(cluster);
+    // The first session has installed a new target, unless a colleague has started it since.
+    if (approved.isNew && own.every(({ isJob, isStopped }) => isJob || isStopped)) this.phase = "installed";
+    else await this.inFreeSession((session) => this.install(session, approved, cluster));
+    if (this.phase === "installed") await this.putInPlace(approved, cluster, volumes);
   }
 
   /** Stops all services and jobs, and installs them without a start. From here on, any deploy starts them and repeats the migrations. */
   private async install(session: Session, approved: Approved, cluster: DeployedCluster): Promise<void> {
-    const own = [...(await this.declarations(cluster)).values()].filter(({ owners = [] }) =>
-      owners.some(({ stack }) => stack === asWord(this.target.stack)),
-    );
+    const own = await this.ownTasks(cluster);
     const running = own.flatMap(({ name, isStopped }) => (isStopped ? [] : name));
     this.phase = "stopped";
     for (const name of dependentsFirst(running, readDeclared())) {
@@ -173,34 +169,71 @@ class DataDeploy {
     for (const replica of (await declaredReplicas(cluster)).filter(hasCompleted))
       if (own.some(({ name }) => name === replica.service))
         await mastersOf(cluster).all("restart-replica", { replica: replicaName(replica) });
-    // The first session has installed a new target, unless a colleague has started it since.
-    if (!approved.isNew || own.some(({ isJob, isStopped }) => !isJob && !isStopped))
-      await this.deploy(session, approved, { start: false, reinstalls: true });
+    await this.deploy(session, approved, { start: false, reinstalls: true });
+    session.stop.signal.throwIfAborted();
     this.phase = "installed";
   }
 
-  /** Deploys the rest, and reports the times also if a migration fails. */
-  private async start(session: Session, approved: Approved, cluster: DeployedCluster): Promise<void> {
-    const [began, before] = [Date.now(), (await queryJobs(cluster)).jobs];
-    let hasFailed = true;
+  /** @throws Interrupted after Ctrl-C, once the containers have ended */
+  private async putInPlace(
+    { plan }: Approved,
+    cluster: DeployedCluster,
+    volumes: readonly LockedVolume[],
+  ): Promise<void> {
+    using stop = new SafeStop();
     try {
-      if (this.options.start !== false) await this.deploy(session, approved, {});
-      hasFailed = Boolean(process.exitCode);
+      const declarations = await this.declarations(cluster);
+      await new Preparation({ cluster, declarations, volumes }, this.timings, stop.signal).run(plan);
+      await switchAll(cluster, volumes, () => {
+        stop.signal.throwIfAborted();
+        this.phase = "switching";
+      });
+      this.phase = "switched";
+      for (const volume of volumes) await repeatUploads(cluster, volume);
+      stop.signal.throwIfAborted();
+    } catch (error) {
+      throw stop.signal.aborted
+        ? Object.assign(new Interrupted("interrupted"), { exitCode: stop.exitCode })
+        : error;
+    }
+  }
+
+  /** Deploys the rest, and reports the times also if a migration fails. */
+  private async start(approved: Approved, cluster: DeployedCluster): Promise<void> {
+    const [began, before] = [Date.now(), (await queryJobs(cluster)).jobs];
+    let end: "failed" | "interrupted" | undefined = "failed";
+    try {
+      await this.inFreeSession(async (session) => {
+        session.stop.signal.addEventListener("abort", () => (end = "interrupted"));
+        await this.deploy(session, approved, {});
+        if (!process.exitCode) end = undefined;
+      });
     } finally {
       const seconds = (Date.now() - began) / 1000;
       for (const { job, last, failed, schedule } of (await queryJobs(cluster)).jobs)
         if (last && !schedule && !before.some((one) => one.last?.task === last.task))
           this.timings.add("migration", job, last.seconds, failed ? "failed" : undefined);
-      const end = session.stop.signal.aborted ? "interrupted" : "failed";
-      if (this.options.start !== false)
-        this.timings.add("deploy", "with its migrations", seconds, hasFailed ? end : undefined);
-      [
-        "",
-        `${this.target.environment} has the data of ${approved.source.name}:`,
-        ...this.timings.lines,
-      ].forEach(print);
-      if (this.options.start === false) print(`Nothing was started. To start it, run: ${this.plainDeploy}`);
+      this.timings.add("deploy", "with its migrations", seconds, end);
+      this.report(approved);
     }
+  }
+
+  /** As after any `--no-start`, they count as stopped by hand, and not as left behind by an interrupted command. */
+  private async leaveStopped(approved: Approved, cluster: DeployedCluster): Promise<void> {
+    for (const { name, stoppedFor } of await this.ownTasks(cluster))
+      if (stoppedFor !== undefined) await mastersOf(cluster).all("stop", { name });
+    this.report(approved);
+    print(`Nothing was started. To start it, run: ${this.plainDeploy}`);
+  }
+
+  private report({ source }: Approved): void {
+    ["", `${this.target.environment} has the data of ${source.name}:`, ...this.timings.lines].forEach(print);
+  }
+
+  private async ownTasks(cluster: DeployedCluster): Promise<Declaration[]> {
+    return [...(await this.declarations(cluster)).values()].filter(({ owners = [] }) =>
+      owners.some(({ stack }) => stack === asWord(this.target.stack)),
+    );
   }
 
   private deploy(
@@ -236,14 +269,13 @@ class DataDeploy {
   }
 
   private async inFreeSession(work: (session: Session) => Promise<void>): Promise<void> {
+    const { phase } = this;
     for (let waitedSec = 0; ; waitedSec += LOCK_POLL_SEC) {
       try {
         return await this.inSession(work);
       } catch (error) {
-        if (!(error instanceof Locked) || this.phase !== "untouched" || waitedSec >= LOCK_WAIT_SEC)
-          throw error;
-        if (waitedSec === 0)
-          progress("the copy has arrived; waiting for another deploy to release the cluster's lock");
+        if (!(error instanceof Locked) || this.phase !== phase || waitedSec >= LOCK_WAIT_SEC) throw error;
+        if (waitedSec === 0) progress("waiting for another deploy to release the cluster's lock");
         await sleep(LOCK_POLL_SEC * 1000);
       }
     }

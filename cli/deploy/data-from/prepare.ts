@@ -50,7 +50,11 @@ export class Preparation {
     const read = ["sh", "-c", READ_VARIABLES, "sh", ...engine.variables];
     const flags = serverFlags(this.target.declarations.get(task)?.spec?.args);
     const reader = containers.prepare({ ...base, entrypoint: [], command: read, isClient: true });
-    const offline = containers.prepare({ ...base, command: engine.offline(flags) });
+    const offline = containers.prepare({
+      ...base,
+      command: engine.offline(flags),
+      causes: /ERROR|FATAL|PANIC/,
+    });
     const [, ...values] = (await reader.run()).split("\0");
     const variables = Object.fromEntries(engine.variables.map((name, index) => [name, values[index] ?? ""]));
     for (const [name, value] of Object.entries(variables))

@@ -126,7 +126,7 @@ function requirePolicy(source: Source, target: Target, volume: SourceVolume): Co
       ? [`the production of ${clusterName}`, `clusters: ["${clusterName}"]`]
       : [environment, `environments: ["${environment.replace(/-.*/, "-*")}"]`];
   throw new Error(
-    `${receiver} may not get the data of ${source.name}: as it was last deployed, ${volume.name} may go to ${receiversText(policies.at(-1))}. ` +
+    `${receiver} may not get the data of ${source.name}: its last deploy allows ${receiversText(policies.at(-1))} to get ${volume.name}. ` +
       `To allow it, give the program of ${source.name} a DataCopyPolicy with ${entry}, and deploy ${source.name}`,
   );
 }

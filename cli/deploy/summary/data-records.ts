@@ -66,7 +66,7 @@ export function policyItems(changes: readonly Change[]): Summary["access"] {
   return changes.flatMap(({ cluster, before, after }) => {
     const [old, now] = [recordedPolicy(before?.input), recordedPolicy(after?.input)];
     if (!after || isSame(old, now)) return [];
-    const jobs = isSame(old?.jobs ?? [], now?.jobs ?? []) ? "" : `; their jobs change, to ${jobsText(now)}`;
+    const jobs = isSame(old?.jobs ?? [], now?.jobs ?? []) ? "" : `; jobs from now on: ${jobsText(now)}`;
     const detail = `may go to ${receiversText(now)}${jobs}`;
     return { name: "copies of this stack's data", cluster, action: "change", detail, addresses: [] } as const;
   });

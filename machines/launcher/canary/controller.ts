@@ -106,7 +106,10 @@ export class CanaryController implements Controller {
     this.records.set(next.name, next);
     if (next.outcome === undefined) return;
     host.log(`${next.name}: ${outcomeText(next)}`);
-    launcher.reload(next.name);
+    const [time, { name }] = [Math.round(host.clock.now()), next];
+    if (launcher.leads)
+      launcher.note({ time, kind: "canary", service: name, task: name, reason: outcomeText(next) });
+    launcher.reload(name);
     void launcher.refresh();
   }
 }

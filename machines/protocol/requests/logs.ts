@@ -48,6 +48,7 @@ export interface ClusterEvent {
     | "refused"
     | "scaled"
     | "unmeasured"
+    | "canary"
     | "damaged"
     | "leader"
     | "agent-lost"

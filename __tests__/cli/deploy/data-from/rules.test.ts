@@ -30,7 +30,10 @@ const BLOG: Services = { db: POSTGRES, web: { image: BUILT, mounts: ["data/files
 function specsIn(environment: string, services: Services): TaskSpec[] {
   return Object.entries(services).map(([name, { mounts = [], ...spec }]) => ({
     name: nameIn(environment, name),
-    ...{ cpus: 1, memoryMiB: 64, killGraceSec: 1, ...spec },
+    cpus: 1,
+    memoryMiB: 64,
+    killGraceSec: 1,
+    ...spec,
     volumes: mounts.map((mount) => {
       const [own = "", subPath, path = ""] = /^(\w+)\/(\w+):(.*)$/.exec(mount)?.slice(1) ?? [];
       const volume = nameIn(environment, own);
@@ -101,8 +104,8 @@ const withJob = (job: CopyJob, services = BLOG, more?: Partial<Source>) =>
 
 describe("the permission", () => {
   it.each([
-    ["staging", undefined, /staging may not get .* may go to nobody.* environments: \["staging"\]/],
-    ["pr-7", { environments: ["staging"] }, /may go to staging\..* environments: \["pr-\*"\]/],
+    ["staging", undefined, /staging may not get .* allows nobody to get.* environments: \["staging"\]/],
+    ["pr-7", { environments: ["staging"] }, /allows staging to get.* environments: \["pr-\*"\]/],
     ["pr-7", { environments: ["pr-70"] }, /pr-7 may not get/],
     ["staging", { environments: [], clusters: ["new"] }, /staging may not get/],
     ["production", {}, /the production of new may not get .* clusters: \["new"\]/],
@@ -131,7 +134,7 @@ describe("the permission", () => {
       { ...branch, owner: { id: "2", stack: "pr-7" } },
     ] as Source["manifests"];
 
-    expect(() => planCopy({ ...source, manifests }, target("pr-7", BLOG))).toThrow("may go to nobody");
+    expect(() => planCopy({ ...source, manifests }, target("pr-7", BLOG))).toThrow("allows nobody");
   });
 });
 

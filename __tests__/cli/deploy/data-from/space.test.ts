@@ -14,7 +14,10 @@ function place(agentFreeGB: number, ownFreeGB?: number, id = 2): Measures {
 }
 
 const copy = (target: Measures, more: Partial<Demand> = {}): Demand => ({
-  ...{ name: "staging-data", agent: "agent-1", bytes: 10 * GB, target },
+  name: "staging-data",
+  agent: "agent-1",
+  bytes: 10 * GB,
+  target,
   ...more,
 });
 
