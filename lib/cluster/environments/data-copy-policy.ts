@@ -144,7 +144,7 @@ function validateJob(scope: Construct, property: string, { taskName, sql, comman
   const [name, text] = command ? [`${property}.command`, command.join(" ")] : [`${property}.sql`, sql ?? ""];
   if (text.length > LONGEST_JOB)
     throw invalid(scope, name, `have at most ${LONGEST_JOB} characters`, text.length, "split the job");
-  if (text.trim() === "" || text.includes("\0") || !text.isWellFormed())
+  if (text.trim() === "" || text.includes("\0"))
     throw invalid(scope, name, "be a text that is not empty, and has no NUL", command ?? sql);
 }
 
