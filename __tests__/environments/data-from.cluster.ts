@@ -14,7 +14,7 @@ import { POLICY, rehearseShop, shopProgram } from "./shop-project";
 const DEPLOY = "deploy --auto-approve";
 const COPY = `${DEPLOY} pr-1 --data-from production`;
 
-/** What the two databases and the folder of avatars have. */
+/** The expected contents of both databases and the avatar directory, before and after anonymization. */
 const [REAL, CHANGED] = [
   ["1000 1000@shop", "1000 Real Street", "face"],
   ["1000 1000@example.com", "1000 Beispielstraße", ""],

@@ -1,7 +1,7 @@
 /** Gives the unpacked copies the target's passwords, and runs the source's jobs on them. */
 import type { DeployedCluster } from "../../../client/cluster/deployed-cluster";
+import { serviceHost } from "../../../client/cluster/nodes";
 import { type LockedVolume, volumeData } from "../../../client/cluster/volumes/volume-data";
-import { TASK_DOMAIN } from "../../../lib/contracts/task-domain";
 import type { Declarations } from "../summary/declarations";
 import { type Command, Containers, type Running } from "./containers";
 import { engineOf, hex, serverFlags, type Variables } from "./databases";
@@ -92,7 +92,8 @@ export class Preparation {
     const { cluster, declarations } = this.target;
     const volumes = this.target.volumes.filter((one) => one.agent === agent);
     const localNames = databases.flatMap(({ task }) => [
-      ...[task, `${task}.${TASK_DOMAIN}`],
+      task,
+      serviceHost(task),
       ...(declarations.get(task)?.spec?.aliases ?? []),
     ]);
     const place = { cluster, host: volumes[0]?.host ?? "", volumes: volumes.map(({ resource }) => resource) };
